@@ -16,6 +16,7 @@ from rest_framework.test import APIClient
 
 from common.api.exceptions import ServiceUnavailable
 from common.redis_url import parse_redis_url
+from compose.launcher import conda_forge
 from tests.support.commands import run
 from tests.support.servers import HOST, Redis, Service, free_port
 from tests.support.threads import call_concurrently
@@ -171,12 +172,11 @@ def test_socket_can_have_a_password(tmp_path: Path) -> None:
             open_redis(f"unix://w2meet:wrong@{path}?db=1")
 
 
-def test_maintenance_notifications_are_disabled(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+@pytest.mark.long
+def test_maintenance_notifications_are_disabled(tmp_path: Path) -> None:
     """redis-py waits longer if it has subscribed to Redis Cloud's notifications. Other servers reply with an error."""
-    with monkeypatch.context() as changed:
-        changed.setenv("PATH", "")  # forces Valkey 9, which supports all other commands that redis-py sends
-        server = Redis(tmp_path)
-    server.env |= os.environ
+    server = Redis(tmp_path)
+    server.command[0] = conda_forge.get_or_install_valkey()  # it supports all other commands that redis-py sends
     with server, server.client() as client:
         client.config_resetstat()
         open_redis(server.url)
