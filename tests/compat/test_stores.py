@@ -74,7 +74,8 @@ def test_every_stored_event_and_participant_re_encodes_unchanged(tmp_path: Path)
                 fields = client.hgetall(key)
                 event = decode_event(key.decode().rpartition(":")[2], fields[b"event"])
                 encoded = orjson.loads(encode_event(event))
-                encoded.pop("local", None)  # 1.11 adds the local times
+                if "local" not in orjson.loads(fields[b"event"]):  # 1.11 adds the local times
+                    encoded.pop("local", None)
                 assert orjson.dumps(encoded) == fields[b"event"], (name, key)
                 kinds.add(type(event.origin))
                 for stored in (value for field, value in fields.items() if field.startswith(b"person:")):
