@@ -16,6 +16,7 @@ from redis import ResponseError
 from compose.launcher.data_dir import lock_data_dir
 from tests.support.commands import Result
 from tests.support.servers import ROOT, TIMEOUT_SECONDS, Redis, eventually
+from user_service.store import keys
 
 pytestmark = pytest.mark.long
 
@@ -148,7 +149,7 @@ def test_backup_during_writes_and_a_rewrite_has_all_earlier_writes(data: Path, t
 
 @pytest.mark.parametrize(
     ("tail", "message"),
-    [(ZEROS, "Redis cannot load the data"), (b"*1\r\n$8\r\nFLUSHALL\r\n", "The data has no keys")],
+    [(ZEROS, "Redis cannot load the data"), (b"*1\r\n$8\r\nFLUSHALL\r\n", "is empty")],
     ids=["damaged", "empty"],
 )
 def test_failed_backup_keeps_the_previous_one(data: Path, backup: Path, tail: bytes, message: str) -> None:
@@ -198,3 +199,31 @@ def test_repair_removes_zeros_only_after_confirmation(data: Path) -> None:
     assert w2meet(data, "repair", typed="y\n").code == 0
     assert load(data) == {"ann"}
     assert any(path.read_bytes().endswith(ZEROS) for path in data.glob("replaced-*/**/*.aof"))
+
+
+def test_data_that_has_moved_to_another_redis_does_not_replace_the_backup(data: Path, backup: Path) -> None:
+    store(data, keys.closed(keys.TAGS[0]))
+    before = backup.read_bytes()
+
+    result = w2meet(data, "backup", backup.name)
+
+    assert (result.code, backup.read_bytes()) == (1, before)
+    assert "has moved to another Redis" in result.err
+
+
+def test_restore_warns_of_a_folder_that_may_be_cut_off(data: Path, tmp_path: Path) -> None:
+    shutil.copytree(data, tmp_path / "copy")
+    assert "incomplete write" not in w2meet(data, "restore", "copy").err
+    append(tmp_path / "copy", HALF_COMMAND)
+
+    assert "incomplete write" in w2meet(data, "restore", "copy").err
+
+
+def test_previous_data_returns_if_the_new_files_cannot_be_moved(data: Path, backup: Path, tmp_path: Path) -> None:
+    failing_mv = tmp_path / "mv"
+    failing_mv.write_text(f'#!/bin/sh\ncase $PWD in */tmp-redis-data-*) exit 1; esac\nexec {shutil.which("mv")} "$@"\n')
+    failing_mv.chmod(0o755)
+
+    assert w2meet(data, "restore", backup.name, PATH=f"{tmp_path}:{os.environ['PATH']}").code == 1
+
+    assert (load(data), (data / "calendar-key").read_text()) == ({"ann", "bob"}, "first key")
