@@ -49,6 +49,8 @@ def main(name: str) -> None:
     with MUTEX.open("a") as mutex:
         fcntl.flock(mutex, fcntl.LOCK_EX)  # `make run` and `make test` may start at the same time
         if not is_venv_usable(requested):
+            if os.path.lexists(VENV_PYTHON):
+                print("Replacing .venv, because it is broken or has the wrong Python.", flush=True)
             create_venv(requested or find_python() or download_python())
         if not is_installed(name):
             install_packages(name)
@@ -112,6 +114,8 @@ def create_venv(python: Python) -> None:
     if not python.has_ensurepip:
         remedy = f"on Debian and Ubuntu, install python3.{python.minor}-venv"
         sys.exit(f"{python.path} cannot create virtual environments: {remedy}.")
+    if VENV.is_symlink():
+        sys.exit(".venv links to an environment that W2Meet cannot use: remove the link.")
     for path in sorted(set(VENV.iterdir()) - {DOWNLOADS, MUTEX}):  # bin before lib: a remainder must not look usable
         if path.is_dir() and not path.is_symlink():
             shutil.rmtree(path)

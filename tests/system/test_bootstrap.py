@@ -227,3 +227,13 @@ def test_named_python_that_is_missing_is_not_replaced(machine):
 
 def test_machine_without_any_python(machine):
     assert machine.make("run", succeeds=False) == ["python3 was not found: install it, or set PYTHON."]
+
+
+def test_folder_that_venv_links_to_is_not_emptied(machine):
+    machine.add_program("python3", PYTHON)
+    machine.venv.symlink_to(machine.bin)
+
+    [error] = machine.make("run", succeeds=False)
+
+    assert "remove the link" in error
+    assert (machine.bin / "make").exists()
