@@ -34,8 +34,9 @@ _STATE_WITH_DST = re.compile(
     r", (?:A[KLR]|C[AOT]|DE|FL|GA|I[ADLN]|K[SY]|LA|M[ADEINOST]"
     r"|N[CDEHJMVY]|O[HKNR]|PA|RI|S[CD]|T[NX]|UT|V[AT]|W[AIVY])\b"
 )
-# The places after "Eastern Time (US & Canada)," are not in that region. They only share its offset in winter.
-_WHOLE_REGION = re.compile(r"(?:.+ Time \(USA? ?(?:&|and|/) ?Canada\)|(?:Atlantic|Eastern) Time \(Canada\))(?:$|[,;])")
+_WHOLE_REGION = re.compile(r"(?:Atlantic|Eastern) Time \(Canada\)$")
+# For example "Eastern Time (US & Canada), Bogota, Lima".
+_REGION_IN_LIST = re.compile(r"\b(\w+(?: Standard| Daylight)? Time) \((?:U\.?S[^()]*|Canada)\)[,;](.*)")
 # Labels may be outdated, so they can have any offset of these years. Raising the first would reject accepted labels.
 _YEARS = range(2010, 2060)
 _RECENT_YEARS = slice(_YEARS.index(2026), None)
@@ -58,8 +59,7 @@ def parse_label(label: str) -> LabelMatch | None:
     for place, name in REGIONS_WITHOUT_DST.items():
         if text == place or text.endswith(f"({place})"):  # the offset may be from before or after DST ended there
             return LabelMatch(name)
-    if _WHOLE_REGION.match(text):
-        text, _, _ = text.partition(" (")
+    text = _drop_foreign_places(text)
     offset = datetime.strptime((offset_text or "+0:00").zfill(len("+00:00")), "%z").utcoffset() if prefix else None
     listed = _find_listed_place(text, offset)
     region, cities = _split_cities(text)
@@ -72,6 +72,16 @@ def parse_label(label: str) -> LabelMatch | None:
     return LabelMatch(listed, has_unknown_city=bool(cities) and not city) if listed else None
 
 
+def _drop_foreign_places(text: str) -> str:
+    """Reduce a list to its region of the USA or Canada if it continues abroad, where DST can differ."""
+    match = _REGION_IN_LIST.search(text)
+    if match is None:
+        return text
+    names = (timezones.find_city_timezone(place.strip()) for place in _CITY_SEPARATOR.split(match[2]))
+    countries = {timezones.get_country(name) for name in names if name}
+    return text if countries <= {"US", "CA", ""} else match[1]
+
+
 def _find_listed_place(text: str, offset: timedelta | None) -> str | None:
     """Return the time zone of a place in the text, or of the text as a Windows name."""
     places = map(_get_timezones_by_place().get, re.split(r", | Time", text))
@@ -82,7 +92,7 @@ def _find_listed_place(text: str, offset: timedelta | None) -> str | None:
 def _split_cities(text: str) -> tuple[str, list[str]]:
     """Split "Eastern Time - Melbourne, Sydney" into "Eastern" and its cities."""
     match = _REGION_AND_CITIES.fullmatch(text)
-    if match is None or text in WINDOWS_TO_OLSON:
+    if match is None or text in WINDOWS_TO_OLSON or _WHOLE_REGION.match(text):
         return text, []
     parts = map(str.strip, _CITY_SEPARATOR.split(match[2]))
     return match[1], [part for part in parts if not _NOT_A_CITY.match(part)]
