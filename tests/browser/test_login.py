@@ -307,6 +307,29 @@ def test_next_login_is_asked_before_their_week_replaces_a_response(
     assert get_json(system, f"/events/{poll['id']}/people/Dora", token) == dora
 
 
+def test_confirmed_week_also_covers_the_days_that_were_not_shown(
+    system: System, token: str, issue: IssueToken, open_page: OpenPage
+) -> None:
+    dates = [f"2030-01-{day:02}" for day in range(7, 26)]
+    lunch = {"title": "Lunch", "timezone": "UTC", "dates": dates, "start": "09:00", "end": "17:00"}
+    poll = requests.post(f"{system.users}/events", json=lunch, headers=auth_headers(token), timeout=30).json()
+    page = open_page(f"{system.users}/event/{poll['id']}", timezone_id="UTC")
+    page.get_by_label("Your name", exact=True).fill("Bobby")
+    page.get_by_role("gridcell", name="14:00").first.click()
+    expect(page.locator("[data-state]")).to_contain_text("Saved")
+    page.goto(f"{system.users}/login?next=/event/{poll['id']}")
+    log_in(page, issue(BOB))
+    page.get_by_role("button", name="Use my week").click()
+    confirm = page.get_by_role("button", name="Yes, replace my answer")
+    expect(confirm).to_be_visible()
+    expect(page.locator("[name=asked]").last).to_be_disabled()  # the script has divided the days into pages
+
+    confirm.click()
+
+    expect(page.get_by_text("Your week answers for you")).to_be_visible()
+    expect(page.get_by_text("This poll has new hours")).to_have_count(0)
+
+
 def test_organizer_whose_session_has_ended_logs_in_to_her_response(
     system: System, token: str, open_page: OpenPage
 ) -> None:

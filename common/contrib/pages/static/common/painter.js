@@ -163,7 +163,9 @@ function initPainter(root) {
     for (const input of [...columns].flatMap((column) => seenInputs[column])) input.disabled = false;
   }
   // Applying the weekly availability covers all days.
-  form.addEventListener("click", ({ target }) => { if (target.name === "week") markSeen(headers.keys()); });
+  form.addEventListener("click", ({ target }) => {
+    if (["week", "confirmed_week"].includes(target.name)) markSeen(headers.keys());
+  });
   for (const header of headers) {
     const clickableHeader = createHeaderCell("", "", "col");
     clickableHeader.firstChild.append(...header.childNodes);
