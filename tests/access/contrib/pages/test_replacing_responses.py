@@ -63,6 +63,7 @@ def test_organizer_is_told_that_a_namesake_has_responded(ann: str, path: str, pe
 
     assert (rejected.status_code, get_responses(path)) == (403, before)
     assert "Dora has answered already. If this is someone else, add an initial." in rejected.text
+    assert re.search(r'<label for="id_name">Name\b', rejected.text)
 
 
 @pytest.mark.parametrize("is_from_release_1_11", [False, True])
