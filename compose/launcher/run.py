@@ -75,7 +75,9 @@ def _prepare_local_redis(stack: ExitStack, service_ports: Mapping[str, int], hos
         config.set_default("CALENDAR_KEYS", get_or_create_calendar_key(data_dir))
     os.environ["REDIS_URL"] = f"redis://{HOST}:{port}/0"
     stack.enter_context(share_settings(all_ports))
-    return Program(REDIS, f"{REDIS} ({HOST}:{port})", build_redis_command(port, data_dir), captures_output=True)
+    command = build_redis_command(port, data_dir)
+    advice = "If its append-only file is damaged, run `w2meet repair`, or restore a backup."
+    return Program(REDIS, f"{REDIS} ({HOST}:{port})", command, captures_output=True, advice=advice)
 
 
 def _choose_redis_port() -> int:

@@ -31,6 +31,7 @@ class Program:
     title: str
     command: Sequence[str]
     captures_output: bool = False
+    advice: str = ""  # for a failed start
     process: subprocess.Popen[str] | None = None
     watcher: threading.Thread = field(default_factory=threading.Thread)
     start_at: float = 0
@@ -141,7 +142,8 @@ class Supervisor:
         program.exit_times = [exited for exited in program.exit_times if exited > now - EXIT_WINDOW_SECONDS]
         program.exit_times.append(now)
         if not self._is_ready:
-            return f"W2Meet has stopped: {program.title} ended during the start. The lines above say why."
+            error = f"W2Meet has stopped: {program.title} ended during the start. The lines above say why."
+            return f"{error} {program.advice}".rstrip()
         if len(program.exit_times) == MAX_EXITS:
             frequency = f"{MAX_EXITS} times within {EXIT_WINDOW_SECONDS} s"
             return f"W2Meet has stopped: {program.title} ended {frequency}. The lines above say why."

@@ -91,6 +91,7 @@ def test_restore_can_be_undone(data: Path, backup: Path) -> None:
     assert (result.code, load(data), (data / "calendar-key").read_text()) == (0, {"ann"}, "first key")
     (replaced,) = data.glob("replaced-*")
     assert str(replaced) in result.out
+    assert "rotate it again" in result.err
     assert w2meet(data, "restore", str(replaced)).code == 0
     assert (load(data), (data / "calendar-key").read_text()) == ({"ann", "bob"}, "second key")
 

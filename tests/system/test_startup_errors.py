@@ -134,6 +134,7 @@ def test_data_that_redis_cannot_read(tmp_path: Path) -> None:
     output = capture_startup_error(DATA_DIR=str(tmp_path))
 
     assert "Bad file format reading the append only file appendonly.aof.1.incr.aof" in output
+    assert "`w2meet repair`" in output.splitlines()[-1]
     assert re.search(r"^W2Meet has stopped: redis \(127.0.0.1:\d+\) ended during the start", output, re.MULTILINE)
 
 

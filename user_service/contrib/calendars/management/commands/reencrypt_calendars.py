@@ -20,7 +20,8 @@ class Command(ServiceCommand):
     help = (
         "Encrypt the credentials of all calendars with the first key in CALENDAR_KEYS. "
         "Run it when every user-service and worker has that key first. It is safe while others work.\n\n"
-        "If the exit code is 0, no calendar needs the other keys. Links in sent emails, and backups, still do."
+        "Then run it with only the new key in CALENDAR_KEYS. If that exits with 0, no calendar needs the other keys. "
+        "Links in sent emails, and backups, still do."
     )
 
     def handle(self, *args: Any, **options: Any) -> None:
