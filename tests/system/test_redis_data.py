@@ -220,9 +220,17 @@ def test_restore_warns_of_a_folder_that_may_be_cut_off(data: Path, tmp_path: Pat
     assert "incomplete write" in w2meet(data, "restore", "copy").err
 
 
-def test_previous_data_returns_if_the_new_files_cannot_be_moved(data: Path, backup: Path, tmp_path: Path) -> None:
+@pytest.mark.parametrize(
+    "failure",
+    [
+        "case $PWD in */tmp-redis-data-*) exit 1; esac",
+        'case $3 in */replaced-*) command -p mv "$1" "$3"; exit 1; esac',
+    ],
+    ids=["new files", "second old file"],
+)
+def test_previous_data_returns_if_a_move_fails(data: Path, backup: Path, tmp_path: Path, failure: str) -> None:
     failing_mv = tmp_path / "mv"
-    failing_mv.write_text(f'#!/bin/sh\ncase $PWD in */tmp-redis-data-*) exit 1; esac\nexec {shutil.which("mv")} "$@"\n')
+    failing_mv.write_text(f'#!/bin/sh\n{failure}\ncommand -p mv "$@"\n')
     failing_mv.chmod(0o755)
 
     assert w2meet(data, "restore", backup.name, PATH=f"{tmp_path}:{os.environ['PATH']}").code == 1
