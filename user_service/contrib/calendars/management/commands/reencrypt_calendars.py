@@ -43,8 +43,8 @@ class Command(ServiceCommand):
             self.write_summary(counts)
         if counts["undecryptable"]:
             raise CommandError(
-                "Add the missing key to the end of CALENDAR_KEYS, and run this command again. "
-                "If that key is lost, the users have to add these calendars again."
+                "Add the missing key to the end of CALENDAR_KEYS, restart W2Meet with that setting, and run this "
+                "command again. If that key is lost, the users have to add these calendars again."
             )
 
 
