@@ -199,7 +199,12 @@ def test_tests_download_nothing_if_redis_is_installed(tmp_path):
     env["PYTEST_ADDOPTS"] = "-k test_core_flow -p no:cacheprovider"
 
     result = subprocess.run(
-        ["make", "test", "WORKERS=1"], cwd=ROOT, env=env, capture_output=True, text=True, check=False
+        ["make", "--assume-old=.venv/test", "test", "WORKERS=1"],
+        cwd=ROOT,
+        env=env,
+        capture_output=True,
+        text=True,
+        check=False,
     )
 
     assert result.returncode == 0, result.stdout + result.stderr
