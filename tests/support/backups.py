@@ -25,24 +25,24 @@ class Operator:
     fetch_redis_log: Callable[[], str]
 
     def run(self, commands: str, typed: str = "", *, succeeds: bool = True) -> str:
+        """Return only the standard output, because kubectl sometimes logs an error although it succeeds."""
         result = subprocess.run(
             ["bash", "-O", "expand_aliases", "-c", commands],
             cwd=self.folder,
             env=self.env,
             input=typed,
-            stdout=subprocess.PIPE,
-            stderr=subprocess.STDOUT,
+            capture_output=True,
             text=True,
             check=False,
             timeout=TIMEOUT_SECONDS,
         )
-        assert (result.returncode == 0) == succeeds, f"{commands}\n{result.stdout}"
+        assert (result.returncode == 0) == succeeds, f"{commands}\n{result.stdout}\n{result.stderr}"
         return result.stdout
 
     def follow(self, command: str, typed: str = "", *, succeeds: bool = True) -> str:
-        """Run the manual's line for "backup", "restore" or "repair"."""
+        """Run the manual's line for "backup", "restore" or "repair". Return its output and its errors."""
         (line,) = re.findall(f"compose/redis-data {self.option} {command}[^`\n]*", PAGE.read_text())
-        return self.run(line, typed, succeeds=succeeds)
+        return self.run(f"exec 2>&1; {line}", typed, succeeds=succeeds)
 
     def in_redis(self, commands: str) -> str:
         return self.run(f"{self.exec_prefix} sh -c '{commands}'").strip()
