@@ -93,11 +93,19 @@ class Compose:
     def cut_off(self, service: str) -> Iterator[None]:
         """Disconnect a container from the others while the context is entered."""
         network, container = f"{self.project}_private", self.containers(service)[0]
+        outages = self._count_outages(service)
         docker("network", "disconnect", network, container)
         try:
             yield
+            # Otherwise, a check that is under way could make the gateway drop the replica after it is back.
+            if service in SERVICES:
+                eventually(lambda: self._count_outages(service) > outages, "the gateway's report of the outage")
         finally:
             docker("network", "connect", "--alias", service, network, container)
+
+    def _count_outages(self, service: str) -> int:
+        """Return how often the gateway has lost the last replica of a service."""
+        return docker("logs", *self.containers("gateway")).stderr.count(f"backend '{service}' has no server available")
 
     def list_resources(self) -> list[str]:
         """Return the IDs of all containers, volumes and networks of the project."""
