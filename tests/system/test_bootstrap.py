@@ -17,6 +17,7 @@ from tests.support.servers import HOST, ROOT, Server, System, eventually
 
 PYTHON = Path(sys.executable).resolve()
 TOO_NEW = NEWEST_PYTHON + 1
+PACKAGES = ("common", "compose", "user_service", "availability_service", "suggestion_service")
 TOOLS = ("make", "sh", "dirname", "setpriv", "uname")
 OFFLINE = {
     "https_proxy": f"http://{HOST}:1",
@@ -37,7 +38,7 @@ class Machine:
         for tool in filter(None, map(shutil.which, TOOLS)):
             self.add_program(Path(tool).name, tool)
         self.checkout.mkdir()
-        for name in ("common", "compose", "user_service", "availability_service", "suggestion_service"):
+        for name in PACKAGES:
             shutil.copytree(ROOT / name, self.checkout / name, ignore=shutil.ignore_patterns("__pycache__", ".env"))
         self.copy("Makefile", "pyproject.toml")
         for name in ("run.lock", "test.lock"):
@@ -242,3 +243,14 @@ def test_folder_that_venv_links_to_is_not_emptied(machine):
 
     assert "remove the link" in error
     assert (machine.bin / "make").exists()
+
+
+def test_packages_of_the_system_do_not_hide_those_of_the_checkout(tmp_path):
+    """Debian's docker-compose installs a package `compose`. It would win over a folder without `__init__.py`."""
+    packages = (*PACKAGES, "tests")
+    for package in packages:
+        (tmp_path / package).mkdir()
+        (tmp_path / package / "__init__.py").write_text("raise ImportError(__file__)")
+
+    code = f"import compose.launcher.bootstrap, {', '.join(packages)}"
+    subprocess.run([PYTHON, "-c", code], cwd=ROOT, env=os.environ | {"PYTHONPATH": str(tmp_path)}, check=True)
