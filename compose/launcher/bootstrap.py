@@ -5,6 +5,7 @@ Any Python from 3.6 on may run it. So this module and `conda_forge` use only the
 
 import fcntl
 import os
+import re
 import shutil
 import signal
 import subprocess
@@ -23,12 +24,17 @@ DOWNLOADED = 13
 VENV = Path(".venv").absolute()
 VENV_PYTHON = str(VENV / "bin" / "python")
 DOWNLOADS = VENV / conda_forge.INSTALL_DIR.name
-MUTEX = VENV / "mutex"
+MUTEX = VENV / "make.lock"
+MARKER = VENV / "created-by-make"
+# What make has put into .venv until 1.12, which left no marker.
+OLD_TRACES = {"mutex", "run", "test", "bench", DOWNLOADS.name}
+STANDARD_ENTRIES = {"bin", "include", "lib", "lib64", "share", "pyvenv.cfg", ".gitignore", ".DS_Store"}
 # Resolved now, because it may be a link in .venv.
 OWN_PYTHON = os.path.realpath(sys.executable)
 PROBE = """
 import importlib.util, os, sys
 print(os.path.realpath(sys.executable), sys.version_info[1], bool(importlib.util.find_spec("ensurepip")), sep="\\n")
+print("t" in sys.abiflags)
 """
 
 
@@ -38,6 +44,7 @@ class Python(NamedTuple):
     path: str
     minor: int
     has_ensurepip: bool
+    is_free_threaded: bool
 
 
 def main(name: str) -> None:
@@ -45,10 +52,16 @@ def main(name: str) -> None:
     requested = get_requested_python()
     if is_venv_usable(requested) and is_installed(name):
         return
-    VENV.mkdir(exist_ok=True)
+    if is_venv_ours():
+        VENV.mkdir(exist_ok=True)
+        MARKER.touch()  # first, so that an interruption leaves nothing without it
+    elif not is_venv_usable():
+        sys.exit(f".venv has no working {SUPPORTED_TEXT}, and make did not create it: move it away, and try again.")
     with MUTEX.open("a") as mutex:
         fcntl.flock(mutex, fcntl.LOCK_EX)  # `make run` and `make test` may start at the same time
-        if not is_venv_usable(requested):
+        if is_venv_ours() and not is_venv_usable(requested):
+            if is_venv_in_use():
+                sys.exit(".venv is broken or has the wrong Python, but is in use: stop W2Meet, and try again.")
             if os.path.lexists(VENV_PYTHON):
                 print("Replacing .venv, because it is broken or has the wrong Python.", flush=True)
             create_venv(requested or find_python() or download_python())
@@ -60,8 +73,8 @@ def inspect_python(command: str) -> "Python | None":
     """Return None unless the command runs Python 3. A shim of pyenv, for example, may be on the PATH and fail."""
     try:
         output = subprocess.check_output([command, "-c", PROBE], stderr=subprocess.DEVNULL)
-        path, minor, has_ensurepip = os.fsdecode(output).splitlines()[-3:]
-        return Python(path, int(minor), has_ensurepip == "True")
+        path, minor, has_ensurepip, is_free_threaded = os.fsdecode(output).splitlines()[-4:]
+        return Python(path, int(minor), has_ensurepip == "True", is_free_threaded == "True")
     except (OSError, ValueError, subprocess.CalledProcessError):
         return None
 
@@ -72,17 +85,27 @@ def get_requested_python() -> "Python | None":
         return None
     python = inspect_python(command)
     if not python or python.minor not in SUPPORTED:
-        sys.exit(f"PYTHON must name {SUPPORTED_TEXT}, not {command!r}: unset it to let make find or download one.")
+        rule = f"must name {SUPPORTED_TEXT}, not {command!r}"
+        if not is_venv_usable():
+            sys.exit(f"PYTHON {rule}: unset it to let make find or download one.")
+        print(f"Ignoring PYTHON, which {rule}.", file=sys.stderr)
+        return None
+    if not is_venv_ours() and not is_venv_usable(python) and is_venv_usable():
+        print("Ignoring PYTHON, because make did not create .venv: move it away to get a new one.", file=sys.stderr)
+        return None
     return python
 
 
 def find_python() -> "Python | None":
     """Return the first supported Python that can create a virtual environment."""
+    fallback = None
     for command in ("python3", *(f"python3.{minor}" for minor in reversed(SUPPORTED)), OWN_PYTHON):
         python = inspect_python(command)
         if python and python.minor in SUPPORTED and python.has_ensurepip:
-            return python
-    return None
+            if not python.is_free_threaded:  # for which orjson would have to be compiled
+                return python
+            fallback = fallback or python
+    return fallback
 
 
 def download_python() -> Python:
@@ -98,15 +121,42 @@ def download_python() -> Python:
         conda_forge.install(f"python=3.{DOWNLOADED}", prefix, VENV_PYTHON)
     except OSError:
         sys.exit(f"Python could not be downloaded: check your network, or install {SUPPORTED_TEXT}.")
-    return Python(str(prefix / "bin" / "python3"), DOWNLOADED, has_ensurepip=True)
+    return Python(str(prefix / "bin" / "python3"), DOWNLOADED, has_ensurepip=True, is_free_threaded=False)
 
 
-def is_venv_usable(requested: "Python | None") -> bool:
+def is_venv_usable(requested: "Python | None" = None) -> bool:
     """An update of the system may have removed the Python of .venv, or replaced it with another version."""
     python = inspect_python(VENV_PYTHON)
     if not python or python.minor not in SUPPORTED or (requested and requested.path != python.path):
         return False
-    return any(map(is_complete, VENV.glob(f"lib/python3.{python.minor}*/site-packages/pip-*.dist-info")))
+    # `python -m venv` writes the script last.
+    is_finished = (VENV / "bin" / "activate").exists() or (VENV / "conda-meta").exists()
+    return is_finished and any(VENV.glob(f"lib/python3.{python.minor}*/site-packages"))
+
+
+def is_venv_ours() -> bool:
+    """Return whether make may empty .venv. One from before the marker must hold only what make puts there."""
+    if VENV.is_symlink():
+        return False
+    entries = {path.name for path in VENV.glob("*")}
+    if not entries or MARKER.exists():
+        return True
+    # MUTEX is in neither set, so an installation into someone else's environment does not make it ours.
+    if not entries & OLD_TRACES or entries - OLD_TRACES - STANDARD_ENTRIES:
+        return False
+    locked = {package for path in Path().glob("*.lock") for package in parse_lock_file(path)}
+    return set(find_packages().values()) <= locked | {"pip", "setuptools"}
+
+
+def is_venv_in_use() -> bool:
+    """A running system locks both files. Until 1.12, it locked only the second."""
+    for path in filter(Path.exists, (VENV / "pyvenv.cfg", Path(os.environ.get("DATA_DIR") or ".data", "lock"))):
+        with path.open("a") as file:
+            try:
+                fcntl.flock(file, fcntl.LOCK_EX | fcntl.LOCK_NB)
+            except BlockingIOError:
+                return True
+    return False
 
 
 def create_venv(python: Python) -> None:
@@ -114,9 +164,7 @@ def create_venv(python: Python) -> None:
     if not python.has_ensurepip:
         remedy = f"on Debian and Ubuntu, install python3.{python.minor}-venv"
         sys.exit(f"{python.path} cannot create virtual environments: {remedy}.")
-    if VENV.is_symlink():
-        sys.exit(".venv links to an environment that W2Meet cannot use: remove the link.")
-    for path in sorted(set(VENV.iterdir()) - {DOWNLOADS, MUTEX}):  # bin before lib: a remainder must not look usable
+    for path in sorted(set(VENV.iterdir()) - {DOWNLOADS, MUTEX, MARKER}):  # bin first: a remainder must not look usable
         if path.is_dir() and not path.is_symlink():
             shutil.rmtree(path)
         else:
@@ -126,8 +174,23 @@ def create_venv(python: Python) -> None:
 
 
 def is_installed(name: str) -> bool:
-    stamp = VENV / name
-    return stamp.exists() and stamp.stat().st_mtime >= Path(f"{name}.lock").stat().st_mtime
+    """Another tool, such as `uv sync`, may have removed packages since the installation."""
+    stamp, lock_file = VENV / name, Path(f"{name}.lock")
+    if not stamp.exists() or stamp.stat().st_mtime < lock_file.stat().st_mtime:
+        return False
+    installed = {package for dist_info, package in find_packages().items() if is_complete(dist_info)}
+    return all(package in installed for package, condition in parse_lock_file(lock_file).items() if not condition)
+
+
+def parse_lock_file(path: Path) -> "dict[str, str]":
+    """Return the name of each package, with its environment marker or an empty string."""
+    return dict(re.findall(r"^([\w-]+)==\S+(?: ; (.*))?", path.read_text(), re.MULTILINE))
+
+
+def find_packages() -> "dict[Path, str]":
+    """Return the metadata folder of each package in .venv, with its name as the lock files spell it."""
+    folders = VENV.glob("lib/*/site-packages/*.dist-info")
+    return {folder: re.sub("[._]", "-", folder.name.partition("-")[0].lower()) for folder in folders}
 
 
 def is_complete(dist_info: Path) -> bool:
@@ -137,11 +200,14 @@ def is_complete(dist_info: Path) -> bool:
 
 def install_packages(name: str) -> None:
     lock_file = Path(f"{name}.lock")
-    count = lock_file.read_text().count("==")
-    print(f"Installing the {count} packages of {lock_file} into .venv, which may take a minute.", flush=True)
-    for dist_info in VENV.glob("lib/*/site-packages/*.dist-info"):
-        if not is_complete(dist_info):
-            shutil.rmtree(dist_info)
+    locked = parse_lock_file(lock_file)
+    print(f"Installing the {len(locked)} packages of {lock_file} into .venv, which may take a minute.", flush=True)
+    for dist_info, package in find_packages().items():
+        if package in (*locked, "pip") and not is_complete(dist_info):
+            shutil.rmtree(dist_info, ignore_errors=True)  # conda links a second path to it
+    has_pip = "pip" in find_packages().values()
+    if not has_pip and subprocess.call([VENV_PYTHON, "-m", "ensurepip"], stdout=subprocess.DEVNULL):
+        sys.exit(".venv has no pip: install it there, for example with `uv pip install pip`, and try again.")
     if subprocess.call([VENV_PYTHON, *conda_forge.PIP_INSTALL, f"--requirement={lock_file}"]):
         sys.exit("The packages could not be installed: check your network and the error above, and try again.")
     command = VENV / "bin" / "w2meet"

@@ -1,12 +1,14 @@
 """Run the whole system on this machine, without containers. `make run` and `w2meet run` call it."""
 
+import fcntl
 import os
 import sys
 import threading
 import time
 from collections.abc import Mapping, Sequence
-from contextlib import ExitStack
+from contextlib import ExitStack, suppress
 from http import HTTPStatus
+from pathlib import Path
 
 import requests
 
@@ -41,6 +43,10 @@ def main() -> None:
     with ExitStack() as stack:
         programs = []
         locks = []
+        with suppress(OSError):  # make does not replace a virtual environment while this file is locked
+            venv_config = stack.enter_context(Path(sys.prefix, "pyvenv.cfg").open())
+            fcntl.flock(venv_config, fcntl.LOCK_SH)
+            locks.append(venv_config.fileno())
         if redis_url := os.environ.get("REDIS_URL"):
             check_ports(ports, hosts)
             check_redis(redis_url, env.string("REDIS_PASSWORD", ""))

@@ -5,6 +5,7 @@ import shutil
 import signal
 import subprocess
 import sys
+import sysconfig
 from contextlib import closing
 from pathlib import Path
 
@@ -16,6 +17,8 @@ from tests.support.documentation import NEWEST_PYTHON, OLDEST_PYTHON
 from tests.support.servers import HOST, ROOT, Server, System, eventually
 
 PYTHON = Path(sys.executable).resolve()
+UV = Path(sys.executable).with_name("uv")
+SITE_PACKAGES = Path(sysconfig.get_path("purelib"))
 TOO_NEW = NEWEST_PYTHON + 1
 PACKAGES = ("common", "compose", "user_service", "availability_service", "suggestion_service")
 TOOLS = ("make", "sh", "dirname", "setpriv", "uname")
@@ -33,6 +36,7 @@ class Machine:
     def __init__(self, folder):
         self.checkout = folder / "my checkout"
         self.venv = self.checkout / ".venv"
+        self.site_packages = self.venv / SITE_PACKAGES.relative_to(sys.prefix)
         self.bin = folder / "bin"
         self.bin.mkdir()
         for tool in filter(None, map(shutil.which, TOOLS)):
@@ -50,6 +54,25 @@ class Machine:
 
     def add_program(self, name, path):
         (self.bin / name).symlink_to(path)
+
+    def create_venv(self, *files):
+        """Create .venv as a developer would. It gets a pip that does nothing, because the real one takes seconds."""
+        subprocess.run([PYTHON, "-m", "venv", "--without-pip", self.venv], check=True)
+        self.add_package("pip")
+        for name in files:
+            (self.venv / name).touch()
+
+    def add_package(self, name):
+        (self.site_packages / f"{name}.py").touch()
+        dist_info = self.site_packages / f"{name}-1.0.dist-info"
+        dist_info.mkdir()
+        (dist_info / "INSTALLER").touch()
+        return dist_info
+
+    def remove_venv_python(self):
+        for link in self.venv.glob("bin/python*"):
+            link.unlink()
+            link.symlink_to(self.bin / "removed")
 
     def start_make(self, *arguments, **env):
         make = Server(["make", *arguments], {"PATH": str(self.bin)} | env)
@@ -127,12 +150,12 @@ def test_failed_and_interrupted_downloads_do_not_break_two_commands_at_once(mach
 
 
 @pytest.mark.extended
-def test_named_python_is_used_or_rejected_even_if_venv_exists(machine):
+def test_named_python_replaces_venv_only_if_it_is_supported(machine):
     machine.add_program("python3", PYTHON)
     machine.make(".venv/run")
 
-    [error] = machine.make("run", f"PYTHON={get_python(TOO_NEW)}", succeeds=False)
-    assert f"Python 3.{OLDEST_PYTHON} to 3.{NEWEST_PYTHON}" in error
+    [warning] = machine.make(".venv/run", f"PYTHON={get_python(TOO_NEW)}")
+    assert f"Python 3.{OLDEST_PYTHON} to 3.{NEWEST_PYTHON}" in warning
     assert machine.get_venv_python() == PYTHON
 
     machine.make(".venv/run", f"PYTHON={get_python(NEWEST_PYTHON)}")
@@ -147,9 +170,7 @@ def test_venv_whose_python_was_removed_is_made_again(machine):
     data = machine.checkout / ".data" / "calendar-key"
     data.parent.mkdir()
     data.write_text("key")
-    for link in machine.venv.glob("bin/python*"):
-        link.unlink()
-        link.symlink_to(machine.bin / "removed")
+    machine.remove_venv_python()
 
     machine.make(".venv/run")
 
@@ -241,7 +262,7 @@ def test_folder_that_venv_links_to_is_not_emptied(machine):
 
     [error] = machine.make("run", succeeds=False)
 
-    assert "remove the link" in error
+    assert "make did not create it" in error
     assert (machine.bin / "make").exists()
 
 
@@ -254,3 +275,127 @@ def test_packages_of_the_system_do_not_hide_those_of_the_checkout(tmp_path):
 
     code = f"import compose.launcher.bootstrap, {', '.join(packages)}"
     subprocess.run([PYTHON, "-c", code], cwd=ROOT, env=os.environ | {"PYTHONPATH": str(tmp_path)}, check=True)
+
+
+def test_newer_lock_file_is_installed(machine):
+    machine.create_venv()
+    machine.make(".venv/run")
+    assert machine.make(".venv/run") == []
+
+    earlier = (machine.checkout / "run.lock").stat().st_mtime - 10
+    os.utime(machine.venv / "run", (earlier, earlier))
+
+    assert "packages of run.lock" in "".join(machine.make(".venv/run"))
+    assert machine.make(".venv/run") == []
+
+
+def test_removed_package_is_installed_again(machine):
+    """`uv sync` removes the packages of the tests."""
+    machine.create_venv()
+    dist_info = machine.add_package("Pytest_Django")
+    (machine.checkout / "test.lock").write_text("colorama==1.0 ; os_name == 'nt' \\\npytest-django==1.0 \\\n")
+    machine.make(".venv/test")
+    assert machine.make(".venv/test") == []
+
+    shutil.rmtree(dist_info)
+
+    assert "packages of test.lock" in "".join(machine.make(".venv/test"))
+
+
+def test_unsupported_python_is_only_a_warning_if_venv_works(machine):
+    machine.create_venv("run")
+
+    [warning] = machine.make(".venv/run", "PYTHON=nope")
+
+    assert warning.startswith("Ignoring PYTHON")
+
+
+@pytest.mark.extended
+def test_venv_of_uv_is_used_and_keeps_its_content(machine):
+    subprocess.run([UV, "venv", "--quiet", "--python", PYTHON, machine.venv], check=True)
+    machine.add_package("mine")
+
+    machine.make(".venv/run", **OFFLINE)
+    [warning] = machine.make(".venv/run", f"PYTHON={get_python(12 if sys.version_info.minor == 13 else 13)}")
+
+    assert warning.startswith("Ignoring PYTHON")
+    assert machine.evaluate("__import__('mine').__name__") == "mine"
+
+
+def assert_broken_venv_is_kept(machine):
+    machine.add_program("python3", PYTHON)
+    machine.remove_venv_python()
+    files = set(machine.venv.rglob("*"))
+
+    [error] = machine.make(".venv/run", succeeds=False)
+
+    assert "make did not create it" in error
+    assert set(machine.venv.rglob("*")) == files
+
+
+def test_venv_into_which_make_has_only_installed_is_not_replaced(machine):
+    machine.create_venv()
+    machine.make(".venv/run")
+
+    assert_broken_venv_is_kept(machine)
+
+
+@pytest.mark.parametrize("addition", ["conda-meta", "lib/python3.10/site-packages/mine-1.0.dist-info"])
+def test_venv_into_which_an_earlier_release_has_only_installed_is_not_replaced(machine, addition):
+    machine.create_venv("mutex", "run")
+    (machine.venv / addition).mkdir(parents=True)
+
+    assert_broken_venv_is_kept(machine)
+
+
+@pytest.mark.extended
+@pytest.mark.parametrize("files", [["run"], ["mutex", "run"], ["mutex"]], ids=["1.11", "1.12", "interrupted 1.12"])
+def test_broken_venv_of_an_earlier_release_is_replaced(machine, files):
+    machine.add_program("python3", PYTHON)
+    machine.create_venv(*files)
+    machine.make(".venv/test")
+    machine.remove_venv_python()
+
+    machine.make(".venv/run")
+
+    assert machine.get_venv_python() == PYTHON
+
+
+@pytest.mark.extended
+def test_venv_whose_creation_was_killed_is_replaced(machine):
+    machine.add_program("python3", PYTHON)
+    with machine.start_make(".venv/run") as make:
+        eventually((machine.venv / "bin" / "python").exists, "a part of .venv")
+        make.stop(signal.SIGKILL)
+
+    machine.make(".venv/run")
+
+    assert (machine.venv / "bin" / "activate").exists()
+
+
+@pytest.mark.extended
+def test_venv_is_not_replaced_until_its_system_has_stopped(machine, tmp_path):
+    machine.add_program("python3", PYTHON)
+    machine.add_program("redis-server", find_redis_server(tmp_path))
+    machine.make(".venv/run")
+    (machine.site_packages / "tests.pth").write_text(str(SITE_PACKAGES))
+    system = System(PATH=str(machine.bin), DATA_DIR=str(tmp_path / "data"), WEB_CONCURRENCY="1")
+    system.code = machine.checkout
+
+    with system:
+        machine.remove_venv_python()
+        [error] = machine.make(".venv/test", succeeds=False)
+        assert "stop W2Meet" in error
+        assert (machine.site_packages / "tests.pth").exists()
+
+    assert machine.make(".venv/test")[0].startswith("Replacing .venv")
+
+
+@pytest.mark.extended
+def test_normal_python_is_preferred_to_a_free_threaded_one(machine):
+    machine.add_program("python3", conda_forge.get_or_install("python3", "python-freethreading 3.13.*"))
+    machine.add_program(f"python3.{sys.version_info.minor}", PYTHON)
+
+    machine.make(".venv/run", **OFFLINE)
+
+    assert machine.get_venv_python() == PYTHON
