@@ -14,6 +14,7 @@ import requests
 
 from common import env
 from common.optional_apps import is_enabled
+from common.redis_url import parse_redis_url
 from compose.launcher import config
 from compose.launcher.checks import check_ports, check_redis, find_free_port
 from compose.launcher.config import COMPOSE_DIR, HOST, REDIS, ROOT, env_name
@@ -51,7 +52,10 @@ def main() -> None:
             check_ports(ports, hosts)
             check_redis(redis_url, env.string("REDIS_PASSWORD", ""))
             stack.enter_context(share_settings(ports))
+            address = parse_redis_url(redis_url)
+            data_location = f"Redis at {address.format_address()}, database {address.database}"
         else:
+            data_location = str(get_data_dir())
             locks.append(stack.enter_context(lock_data_dir(get_data_dir())))
             programs.append(_prepare_local_redis(stack, ports, hosts))
         programs += [_build_service(service, port, hosts) for service, port in ports.items()]
@@ -60,7 +64,7 @@ def main() -> None:
 
         os.chdir(ROOT)  # Python looks for packages in the current directory first
         supervisor = Supervisor(is_verbose=env.string("LOG_LEVEL", "").upper() == "DEBUG", pass_fds=locks)
-        threading.Thread(target=_announce_when_healthy, args=(supervisor, ports), daemon=True).start()
+        threading.Thread(target=_announce_when_healthy, args=(supervisor, ports, data_location), daemon=True).start()
         sys.exit(supervisor.run(programs))
 
 
@@ -106,7 +110,7 @@ def _build_worker() -> Program:
     return Program(WORKER, WORKER, [sys.executable, str(ROOT / "user_service" / "manage.py"), "run_worker"])
 
 
-def _announce_when_healthy(supervisor: Supervisor, ports: Mapping[str, int]) -> None:
+def _announce_when_healthy(supervisor: Supervisor, ports: Mapping[str, int], data_location: str) -> None:
     """Print the URLs once all services are healthy. Stop the system if that takes too long."""
     urls = {service: f"http://{HOST}:{port}" for service, port in ports.items()}
     deadline = time.monotonic() + STARTUP_TIMEOUT_SECONDS
@@ -123,7 +127,7 @@ def _announce_when_healthy(supervisor: Supervisor, ports: Mapping[str, int]) -> 
         links.append(f"Web pages: {public_url}/start")
     if env.choice("ACCESS", "open", choices=("open", "token")) == "token":
         links += [f"Create the first token: {FIRST_TOKEN_COMMAND}", f"Log in with it: {public_url}/login"]
-    supervisor.announce(f"ready: {addresses}", *links)
+    supervisor.announce(f"ready: {addresses}", *links, f"Data: {data_location}")
 
 
 def _fetch_health_error(url: str) -> str | None:
