@@ -11,7 +11,7 @@ from django.core.exceptions import ImproperlyConfigured
 from common import __version__
 from common.management.cli import ServiceUtility, exit_on_closed_pipe
 from compose.launcher import config, redis_data, run
-from compose.launcher.shared_settings import use_shared_settings
+from compose.launcher.shared_settings import use_shared_settings, validate_not_stopped
 
 EXAMPLES = """\
 examples:
@@ -29,6 +29,8 @@ def main() -> None:
     _export_proxies()
     try:
         if service in config.SERVICES:
+            if service == "user-service" and _uses_store(*sys.argv[2:]):
+                validate_not_stopped()
             use_shared_settings()
             os.environ.update(DJANGO_SETTINGS_MODULE=f"{config.package_name(service)}.settings")
             ServiceUtility([f"w2meet {service}", *sys.argv[2:]]).execute()
@@ -43,6 +45,12 @@ def main() -> None:
         sys.exit(str(exc))
     except KeyboardInterrupt:  # Ctrl-C before the supervisor has installed its signal handlers
         sys.exit(128 + signal.SIGINT)
+
+
+def _uses_store(command: str = "help", *arguments: str) -> bool:
+    """Return whether a command of user-service can read or change the data."""
+    own_commands = {module.stem for module in config.ROOT.glob("user_service/**/management/commands/*.py")}
+    return command in {*own_commands, "shell", "runserver"} and {"-h", "--help", "--version"}.isdisjoint(arguments)
 
 
 def _export_proxies() -> None:

@@ -20,7 +20,7 @@ from compose.launcher.checks import check_ports, check_redis, find_free_port
 from compose.launcher.config import COMPOSE_DIR, HOST, REDIS, ROOT, env_name
 from compose.launcher.data_dir import get_data_dir, get_or_create_calendar_key, lock_data_dir
 from compose.launcher.redis_server import build_redis_command
-from compose.launcher.shared_settings import get_last_redis_port, share_settings
+from compose.launcher.shared_settings import get_last_redis_port, share_settings, validate_settings_file
 from compose.launcher.supervisor import Program, Supervisor
 
 WORKER = "calendar-reader"
@@ -55,6 +55,7 @@ def main() -> None:
             address = parse_redis_url(redis_url)
             data_location = f"Redis at {address.format_address()}, database {address.database}"
         else:
+            validate_settings_file()
             data_location = str(get_data_dir())
             locks.append(stack.enter_context(lock_data_dir(get_data_dir())))
             programs.append(_prepare_local_redis(stack, ports, hosts))

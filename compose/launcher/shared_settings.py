@@ -1,5 +1,6 @@
 """Share the settings of a running system with management commands, through a private file in the data directory."""
 
+import fcntl
 import hashlib
 import json
 import os
@@ -13,7 +14,7 @@ from tempfile import NamedTemporaryFile
 from common import env
 from compose.launcher import config
 from compose.launcher.config import REDIS, ROOT, SERVICES, env_name, set_default
-from compose.launcher.data_dir import get_data_dir
+from compose.launcher.data_dir import LOCK_FILE, get_data_dir
 
 _REDIS_URL = env_name(REDIS, "URL")
 _REDIS_PORT = env_name(REDIS, "PORT")
@@ -41,8 +42,7 @@ def find_shared_variables() -> set[str]:
 def share_settings(ports: Mapping[str, int]) -> Iterator[None]:
     """Offer the ports and the current settings to commands until the block ends.
 
-    `ports` includes Redis only if the launcher starts it. That port stays in the file afterwards: otherwise,
-    commands would fall back to the default port, which may belong to someone else's Redis.
+    `ports` includes Redis only if the launcher starts it. That port stays in the file afterwards, for the next start.
     """
     settings = {name: os.environ[name] for name in sorted(find_shared_variables()) if name in os.environ}
     settings.update({env_name(service, "PORT"): str(port) for service, port in ports.items()})
@@ -62,6 +62,34 @@ def share_settings(ports: Mapping[str, int]) -> Iterator[None]:
                 path.write_text(json.dumps({_REDIS_PORT: settings[_REDIS_PORT]}))  # in place: the disk may be full
             else:
                 path.unlink(missing_ok=True)
+
+
+def validate_settings_file() -> None:
+    """Exit if a system with its own Redis would overwrite a file of another program."""
+    try:
+        _load_settings("")
+    except (OSError, ValueError) as exc:
+        sys.exit(f"Cannot use {_get_path('')}: {exc}. Move it away, or set DATA_DIR to another folder.")
+
+
+def validate_not_stopped() -> None:
+    """Exit if a command would use the Redis of a stopped system, whose port may now belong to another one."""
+    if env.string(_REDIS_URL, "") or env.string(_REDIS_PORT, "") or not _is_stopped():
+        return
+    remedy = f"Start it with `make run` or `w2meet run`. To use another Redis, set {_REDIS_URL} or {_REDIS_PORT}."
+    sys.exit(f"The W2Meet with the data in {get_data_dir()} is stopped. {remedy}")
+
+
+def _is_stopped() -> bool:
+    """Return whether the launcher has run Redis in the data directory, and does not now."""
+    with suppress(OSError, ValueError):
+        if _load_settings("").keys() == {_REDIS_PORT}:
+            return True
+    # A crash leaves all settings, and 1.11 left none.
+    with suppress(OSError, RuntimeError), (get_data_dir() / LOCK_FILE).open() as lock_file:
+        fcntl.flock(lock_file, fcntl.LOCK_SH | fcntl.LOCK_NB)
+        return any(get_data_dir().glob("appendonly*"))
+    return False
 
 
 def get_last_redis_port() -> int:
@@ -110,13 +138,24 @@ def _write_privately(path: Path, text: str) -> None:
 
 def _read_settings(external_redis_url: str) -> dict[str, str]:
     """Return the settings of a system, or {}. One that has stopped in order leaves at most the port of its Redis."""
-    # RuntimeError: there is no home directory.
-    with suppress(FileNotFoundError, NotADirectoryError, RuntimeError):
-        path = _get_path(external_redis_url)
-        try:
-            settings: dict[str, str] = json.loads(path.read_text())
-        except (PermissionError, ValueError) as exc:
-            print(f"Ignoring the settings of the running system in {path}: {exc}", file=sys.stderr)
-        else:
-            return settings
-    return {}
+    try:
+        return _load_settings(external_redis_url)
+    except (OSError, ValueError) as exc:
+        print(f"Ignoring the settings of the running system in {_get_path(external_redis_url)}: {exc}", file=sys.stderr)
+        return {}
+
+
+def _load_settings(external_redis_url: str) -> dict[str, str]:
+    """Raise OSError if the file is unreadable, and ValueError if it is another program's."""
+    try:
+        text = _get_path(external_redis_url).read_text()
+    except (FileNotFoundError, NotADirectoryError, RuntimeError):  # the last: there is no home directory
+        return {}
+    if not text:  # after a crash, or on a full disk
+        return {}
+    with suppress(ValueError):
+        settings = json.loads(text)
+        is_environment = isinstance(settings, dict) and all(isinstance(value, str) for value in settings.values())
+        if is_environment and (env_name("user-service", "PORT") in settings or settings.keys() <= {_REDIS_PORT}):
+            return dict(settings)
+    raise ValueError("it is not a settings file of W2Meet")

@@ -7,15 +7,17 @@ import stat
 import subprocess
 import sys
 from collections.abc import Iterator
+from contextlib import closing
 from pathlib import Path
 from unittest import mock
 
 import pytest
 import requests
 
+from compose.launcher.data_dir import lock_data_dir
 from compose.launcher.shared_settings import find_shared_variables, share_settings, use_shared_settings
 from tests.support.oauth_calendars import CLIENT, Google
-from tests.support.servers import ROOT, TIMEOUT_SECONDS, System
+from tests.support.servers import ROOT, TIMEOUT_SECONDS, Redis, System, eventually
 from tests.support.worker import CalendarOwner
 
 PORTS = {"user-service": 9001, "redis": 9379}
@@ -127,3 +129,55 @@ def test_commands_get_the_keys_the_oauth_client_and_the_public_url(tmp_path: Pat
             run("delete_user", "anna@example.org", "--yes")
 
             assert not google.grants
+
+
+def run_command(data_dir: Path, default_port: int, *arguments: str, **env: str) -> subprocess.CompletedProcess[str]:
+    """Run a command of user-service. `default_port` stands for 6379, on which the developer may have a Redis."""
+    code = (
+        "from common import env; from compose.launcher import cli; parse = env.redis_url; "
+        f"env.redis_url = lambda name, _: parse(name, {default_port}); cli.main()"
+    )
+    command = [sys.executable, "-c", code, "user-service", *arguments]
+    env["DATA_DIR"] = str(data_dir)
+    return subprocess.run(command, env=env, cwd=ROOT, capture_output=True, text=True, check=False)
+
+
+def test_command_of_a_stopped_system_leaves_the_next_redis_on_its_port_alone(tmp_path: Path) -> None:
+    data = tmp_path / "data"
+    file = data / "settings.json"
+    with System(DATA_DIR=str(data), WEB_CONCURRENCY="1") as system:
+        port = int(system.ports["REDIS_PORT"])
+        assert run_command(data, port, "create_user", "ann@example.org", "Ann").returncode == 0
+        settings_after_a_crash = file.read_text()
+
+    def assert_rejected() -> None:
+        result = run_command(data, port, "delete_user", "ann@example.org", "--yes")
+        assert result.returncode == 1
+        assert result.stderr.startswith(f"The W2Meet with the data in {data} is stopped.")
+
+    with Redis(tmp_path, port) as other:
+        assert run_command(data, port, "create_user", "ann@example.org", "Ann", REDIS_PORT=str(port)).returncode == 0
+        assert_rejected()
+        with lock_data_dir(data):  # as during a restore
+            assert_rejected()
+        file.write_text(settings_after_a_crash)
+        assert_rejected()
+        file.unlink()  # as 1.11 did
+        assert_rejected()
+
+        assert run_command(data, port, "delete_user", "--help").returncode == 0
+        assert run_command(data, port, "show_user", "ann@example.org", REDIS_URL=other.url).returncode == 0
+
+
+@pytest.mark.parametrize("text", ['{"REDIS_PORT": "1", "THEME": "dark"}', "[1]", "// comment"])
+def test_settings_file_of_another_program_is_neither_replaced_nor_used(text: str, tmp_path: Path) -> None:
+    (tmp_path / "settings.json").write_text(text)
+
+    with closing(System(DATA_DIR=str(tmp_path)).start()) as system:
+        eventually(lambda: not system.running or system.ready(), "the end of the start")
+        assert "set DATA_DIR to another folder" in system.log
+        assert system.wait() != 0
+
+    assert [file.read_text() for file in tmp_path.iterdir()] == [text]
+    with mock.patch.dict(os.environ, DATA_DIR=str(tmp_path)):
+        assert get_command_environment().keys() == {"DATA_DIR"}
