@@ -287,7 +287,7 @@ def test_extending_a_series_onto_a_postponed_date_names_that_date(office, path):
 
     for rejected in (page, response):
         assert rejected.status_code == 409
-        assert "The series already has a meeting on Mon 8 Apr, 09:00." in rejected.text
+        assert "The series already has a meeting on Mon 8 Apr, 09:00 (Europe/Berlin time)." in rejected.text
 
 
 @pytest.mark.parametrize(("period", "day"), [(0, "Mon 11 Mar"), (2, "Mon 25 Mar")])

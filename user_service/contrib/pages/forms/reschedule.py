@@ -1,5 +1,6 @@
 """The form with which an organizer moves a booking."""
 
+from contextlib import suppress
 from dataclasses import replace
 from typing import Any, Self
 
@@ -16,10 +17,14 @@ from common.domain.timezones import compute_meeting_end, format_rfc3339, to_loca
 from user_service.contrib.events.models import Event, Series, Slot, changes
 from user_service.contrib.events.serializers.schedule import ScheduleSerializer, to_series, to_slot
 from user_service.contrib.pages.forms.schedule import parse_local_time
+from user_service.contrib.pages.local_times import (
+    to_event_until,
+    to_page_until,
+)
 
 
 class RescheduleForm(SerializerForm):
-    """A new start in `timezone`. Fields that are empty or missing keep the values of the booking."""
+    """A new start and last date in `timezone`. Fields that are empty or missing keep the values of the booking."""
 
     field_name_map = {"start": "begin", "end": "begin", "skipped": "begin"}
 
@@ -44,8 +49,16 @@ class RescheduleForm(SerializerForm):
     def __init__(self, event: Event, data: dict[str, str] | None = None) -> None:
         assert event.slot, "a booking is always scheduled"
         self.event = event
+        self.tz = event.tz
+        self.keeps_until = not (data and data.get("until"))
         defaults = _to_form_data(event)
         if data is not None:
+            start, _ = event.slot
+            with suppress(ValueError):  # `clean` reports it
+                self.tz = timezones.get_timezone(data.get("timezone") or event.timezone)
+                start = parse_local_time(data.get("begin", ""), self.tz)
+            if event.series:
+                defaults["until"] = to_page_until(event.series.until, start, event.tz, self.tz)
             submitted = {name: value for name, value in data.items() if value}
             # The start has no default, so that an empty one is an error.
             data = {**defaults, "begin": "", "suggested": "", **submitted}
@@ -91,7 +104,10 @@ class RescheduleForm(SerializerForm):
         if self.event.series:
             first_date = to_local(start, self.event.tz).date().isoformat()  # choosing a skipped date restores it
             skipped = [day for day in values["skipped"].split() if day != first_date]
-            data.update(repeat=self.event.series.repeat, until=values["until"], skipped=skipped)
+            until = str(self.event.series.until)
+            if not self.keeps_until:
+                until = to_event_until(values["until"], start, self.event.tz, tz)
+            data.update(repeat=self.event.series.repeat, until=until, skipped=skipped)
         if validated := self.validate_with(ScheduleSerializer, data):
             typed = replace(self.event, slot=to_slot(validated), series=to_series(validated))
             carried = changes.carry_skipped_dates(self.event, typed, keeps_first_date=True)

@@ -16,10 +16,13 @@ from common.api.exceptions import InvalidRequest
 from common.domain import timezones
 from common.domain.timezones import compute_meeting_end, from_local
 from common.domain.window import FIRST_YEAR, LAST_YEAR, MAX_SERIES_DAYS
-from user_service.contrib.events.formatting import format_slot_value
-from user_service.contrib.events.models import MAX_PARTICIPANTS, Event, EventAggregate, changes
-from user_service.contrib.events.serializers.schedule import ScheduleSerializer, to_series, to_slot
+from user_service.contrib.events.formatting import format_api_slot
+from user_service.contrib.events.models import MAX_PARTICIPANTS, Event, EventAggregate, Slot, changes
+from user_service.contrib.events.serializers.schedule import ScheduleSerializer, SlotSerializer, to_series, to_slot
 from user_service.contrib.events.services.schedule import ParticipantSelection
+from user_service.contrib.pages.local_times import (
+    to_event_until,
+)
 
 
 @dataclass(frozen=True, slots=True)
@@ -30,13 +33,15 @@ class ScheduleRequest:
     if_free: ParticipantSelection | None
 
 
-def parse_schedule_form(data: QueryDict, aggregate: EventAggregate) -> ScheduleRequest:
+def parse_schedule_form(data: QueryDict, aggregate: EventAggregate, page_tz: ZoneInfo) -> ScheduleRequest:
     """Parse one of three inputs.
 
     - `drop` removes the scheduled time.
     - `slot` is a suggestion: its start, its end, and then the available participants or the skipped dates, all
       separated by slashes. `known` lists the participants that the page showed. Any others have to be free too.
     - `begin` is a local time in `timezone` that the organizer typed.
+
+    `until` is a date in `page_tz`. The skipped dates are in the event's time zone.
 
     Raises:
         InvalidRequest: The form has no time.
@@ -53,13 +58,14 @@ def parse_schedule_form(data: QueryDict, aggregate: EventAggregate) -> ScheduleR
     end, *names_or_dates = rest.split("/", maxsplit=max(MAX_PARTICIPANTS, MAX_SERIES_DAYS))
     if_free: ParticipantSelection
     if start:
+        slot = _parse_suggested_time(start, end)
         if_free = [*names_or_dates, *_get_unseen_names(data, aggregate)]
     else:
-        start, end = _parse_typed_time(data, event)
+        slot = _parse_typed_time(data, event)
         if_free = True  # all required participants
 
-    series_data = _get_series_data(data, event, skipped=names_or_dates)
-    serializer = ScheduleSerializer(data={"start": start, "end": end, **series_data})
+    series_data = _get_series_data(data, event, slot, page_tz, skipped=names_or_dates)
+    serializer = ScheduleSerializer(data={**format_api_slot(slot, event.tz), **series_data})
     serializer.is_valid(raise_exception=True)
     values = serializer.validated_data
     requested = replace(event, slot=to_slot(values), series=to_series(values))
@@ -90,24 +96,30 @@ def parse_local_time(text: str, tz: ZoneInfo) -> int:
     return from_local(local_time, tz)
 
 
-def _parse_typed_time(data: QueryDict, event: Event) -> tuple[str, str]:
-    """Return the start and end in RFC 3339."""
+def _parse_suggested_time(start: str, end: str) -> Slot:
+    serializer = SlotSerializer(data={"start": start, "end": end})
+    serializer.is_valid(raise_exception=True)
+    return to_slot(serializer.validated_data)
+
+
+def _parse_typed_time(data: QueryDict, event: Event) -> Slot:
     try:
         tz = timezones.get_timezone(data.get("timezone", ""))
         start_minute = parse_local_time(data.get("begin", ""), tz)
     except ValueError:
         raise InvalidRequest(gettext("Choose a day and a time.")) from None
-    start, end = format_slot_value((start_minute, compute_meeting_end(start_minute, event.duration, tz))).split("/")
-    return start, end
+    return start_minute, compute_meeting_end(start_minute, event.duration, tz)
 
 
-def _get_series_data(data: QueryDict, event: Event, skipped: Sequence[str]) -> dict[str, Any]:
+def _get_series_data(
+    data: QueryDict, event: Event, slot: Slot, page_tz: ZoneInfo, skipped: Sequence[str]
+) -> dict[str, Any]:
     if event.is_booking and event.series:  # a booking keeps its series when it is moved
         series = event.series
         return {"repeat": series.repeat, "until": str(series.until), "skipped": [str(day) for day in series.skipped]}
     if not data.get("repeat"):
         return {}
     series_data = {"repeat": data["repeat"], "skipped": skipped}
-    if data.get("until"):
-        series_data["until"] = data["until"]
+    if until := data.get("until"):
+        series_data["until"] = to_event_until(until, slot[0], event.tz, page_tz)
     return series_data

@@ -4,6 +4,7 @@ import re
 from dataclasses import dataclass
 from http import HTTPStatus
 from typing import Any
+from zoneinfo import ZoneInfo
 
 from django.http import HttpRequest, HttpResponse, HttpResponseRedirect
 from django.http.response import HttpResponseBase
@@ -12,16 +13,21 @@ from django.shortcuts import render
 from common.api.exceptions import ServiceUnavailable
 from common.api.fields import to_event_id
 from common.contrib.pages.cookies import get_visitor_timezone
+from common.contrib.pages.summary import MeetingSummary
 from common.middleware import set_security_headers
 from common.web.i18n import activate_language
 from common.web.links import get_public_origins
 from common.web.views import PageView
 from user_service.contrib.events import store as event_store
 from user_service.contrib.events.identifiers import ID_LENGTH
-from user_service.contrib.events.models import CanceledMeeting
+from user_service.contrib.events.models import CanceledMeeting, Event, EventAggregate
 from user_service.contrib.pages import upgrades
 from user_service.contrib.pages.authentication import parse_personal_link
 from user_service.contrib.pages.context.summary import build_canceled_summary, build_summary
+from user_service.contrib.pages.local_times import (
+    get_page_timezone,
+    get_schedule_timezone,
+)
 from user_service.contrib.pages.paths import event_path
 
 # A path, followed by text that chat apps take for part of the link: punctuation, a no-break space, or the next word.
@@ -35,6 +41,13 @@ class EventPageView(PageView):
 
     def get_back_url(self) -> str:
         return event_path(self.kwargs["event_id"]) if self.request.method == "POST" else ""
+
+    def get_timezone(self, event: Event) -> ZoneInfo:
+        """Return the time zone for a text about the event's meetings. The summary above that text names it."""
+        return get_schedule_timezone(event, get_page_timezone(self.request, event))
+
+    def build_summary(self, aggregate: EventAggregate) -> MeetingSummary:
+        return build_summary(aggregate, self.get_timezone(aggregate.event).key)
 
     def dispatch(self, request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponseBase:
         """Redirect a mangled link, report a canceled meeting, and opt out of search engines and shared caches."""
@@ -108,7 +121,7 @@ class ConfirmView(EventPageView):
         """Render a page whose form submits the current fields again, together with the confirmation."""
         context = {
             "title": confirmation.title,
-            "summary": build_summary(event_store.get(self.kwargs["event_id"]), get_visitor_timezone(self.request)),
+            "summary": self.build_summary(event_store.get(self.kwargs["event_id"])),
             "confirmation": confirmation,
             "cancel_url": confirmation.cancel_url or event_path(self.kwargs["event_id"]),
             "submitted_fields": self.request.POST.lists(),

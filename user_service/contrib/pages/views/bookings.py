@@ -128,7 +128,7 @@ class BookingCreateView(PageView):
             "sends_invitations": any(participant.notification_email for participant in participants),
             "conflict": conflict,
             "error": error,
-            "warnings": format_warnings(preview) if preview else [],
+            "warnings": format_warnings(preview, event.tz) if preview else [],
             "skipped_values": _get_skipped_values(preview) if preview else [],
             "query_string": urlencode(find_query, doseq=True),
         }

@@ -1,13 +1,14 @@
 """Manage the participants of an event, and switch between those who share a browser."""
 
 from datetime import date
+from zoneinfo import ZoneInfo
 
 from django.http import HttpRequest, HttpResponse, HttpResponseRedirect
 from django.shortcuts import render
 from django.utils.translation import gettext
 
 from common.api.exceptions import InvalidRequest
-from common.contrib.pages.cookies import get_visitor_timezone
+from common.domain.timezones import to_local
 from common.web.formatting import format_day
 from user_service.contrib.events import store as event_store
 from user_service.contrib.events.exceptions import OrganizerCannotDecline
@@ -56,9 +57,7 @@ class ManageParticipantsView(ConfirmView):
             require_organizer(self.request, event)
         if not self.is_confirmed("remove"):
             is_visitor = participant is credentials.get_own_participant(aggregate)
-            confirmation = _build_removal_confirmation(
-                event, name, get_visitor_timezone(self.request), is_visitor=is_visitor
-            )
+            confirmation = _build_removal_confirmation(event, name, self.get_timezone(event).key, is_visitor=is_visitor)
             return self.render_confirmation(confirmation)
 
         remove_participant(event.id, name, credentials)
@@ -121,15 +120,18 @@ class AbsenceView(ConfirmView):
             set_absence(event_id, name, day, credentials, is_absent=is_absent)
         except OrganizerCannotDecline:
             if not self.is_confirmed("skip"):
-                return self.render_confirmation(_build_skip_confirmation(aggregate.event, day))
+                event = aggregate.event
+                return self.render_confirmation(_build_skip_confirmation(event, day, self.get_timezone(event)))
             skip_date(event_id, day, credentials)
         return HttpResponseRedirect(series_date_path(event_id, day))
 
 
-def _build_skip_confirmation(event: Event, day: date) -> Confirmation:
+def _build_skip_confirmation(event: Event, day: date, tz: ZoneInfo) -> Confirmation:
+    slot = event.meetings_by_date.get(day)
+    local_day = to_local(slot[0], tz) if slot else day
     return Confirmation(
         action="skip",
-        title=gettext("Cancel %(day)s for everyone?") % {"day": format_day(day)},
+        title=gettext("Cancel %(day)s for everyone?") % {"day": format_day(local_day)},
         text=gettext("You organize “%(title)s”, so it can’t take place without you.") % {"title": event.title},
         confirm_label=gettext("Cancel this date"),
         cancel_label=gettext("Go back"),

@@ -13,7 +13,6 @@ from django.utils.translation import gettext
 
 from common.api.fields import MAX_DURATION_MINUTES
 from common.contrib.pages.queries import encode_params, pack_emails
-from common.domain import timezones
 from common.domain.recurrence import FORTNIGHTLY, WEEKLY
 from common.web.formatting import join_words
 from common.web.links import get_page_url
@@ -167,8 +166,7 @@ def _render(
     preview: BookingPreview | None = None,
     status: int = HTTPStatus.OK,
 ) -> HttpResponse:
-    event, now = aggregate.event, timezone.now()
-    tz = timezones.get_timezone(form.cleaned_data["timezone"] if preview else event.timezone)
+    event, tz, now = aggregate.event, form.tz, timezone.now()
     summary = build_summary(aggregate, tz.key)
     day = _get_moved_date(request)
     path = f"{event_path(event.id)}/reschedule"
@@ -184,7 +182,7 @@ def _render(
     if preview and preview.dispensable_names:
         context.update(
             blocking_names=format_truncated_list(preview.dispensable_names),
-            warnings=format_warnings(preview),
+            warnings=format_warnings(preview, tz),
             fingerprint=_fingerprint(preview),
         )
     elif preview and not preview.outcome.blocking:
@@ -195,7 +193,7 @@ def _render(
             sends_emails=subscriptions.is_available() and bool(aggregate.recipients),
             exceptions=format_series_exceptions(preview.event, tz, now),
             invited_again=join_words(preview.invited_again) if preview.invited_again else "",
-            warnings=format_warnings(preview),
+            warnings=format_warnings(preview, tz),
             fingerprint=_fingerprint(preview),
         )
     return render(request, "user_service/event_reschedule.html", context, status=status)

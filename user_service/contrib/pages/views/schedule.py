@@ -2,6 +2,7 @@
 
 from collections.abc import Sequence
 from datetime import date
+from zoneinfo import ZoneInfo
 
 from django.http import HttpRequest, HttpResponse, HttpResponseRedirect
 from django.utils import timezone
@@ -28,6 +29,7 @@ from user_service.contrib.events.services.validation import check_within_hours
 from user_service.contrib.pages.authentication import get_credentials
 from user_service.contrib.pages.context.schedule import format_conflicts, format_dropped_meetings
 from user_service.contrib.pages.forms.schedule import parse_schedule_form, parse_series_date
+from user_service.contrib.pages.local_times import get_page_timezone
 from user_service.contrib.pages.paths import event_path, series_date_path
 from user_service.contrib.pages.permissions import require_organizer
 from user_service.contrib.pages.views.base import Confirmation, ConfirmView
@@ -51,7 +53,7 @@ class ScheduleView(ConfirmView):
             return submit_reschedule_form(request, aggregate)
 
         try:
-            requested = parse_schedule_form(request.POST, aggregate)
+            requested = parse_schedule_form(request.POST, aggregate, get_page_timezone(request, event))
             if event.is_booking:  # the service always checks the attendees of a booking
                 return self._schedule(requested.event, if_free=None)
             return self._schedule_poll(aggregate, requested.event, requested.if_free)
@@ -117,7 +119,8 @@ class ScheduleView(ConfirmView):
         except NotFree as exc:
             if is_confirmed:  # an attendee would have no date left
                 raise
-            return self.render_confirmation(_build_restore_confirmation(event, day, exc.extra["people"]))
+            confirmation = _build_restore_confirmation(event, day, exc.extra["people"], self.get_timezone(event))
+            return self.render_confirmation(confirmation)
         return HttpResponseRedirect(series_date_path(event.id, day))
 
     def _get_series_confirmation(
@@ -136,7 +139,7 @@ class ScheduleView(ConfirmView):
             )
             if blocking_names:
                 start, _ = meeting
-                day = format_day(to_local(start, new_event.tz))
+                day = format_day(to_local(start, self.get_timezone(new_event)))
                 days_by_blocking_names.setdefault(format_truncated_list(blocking_names), []).append(day)
             else:
                 possible_meetings.append(meeting)
@@ -161,7 +164,7 @@ class ScheduleView(ConfirmView):
             text = gettext("%(agreed)s will be removed from subscribed calendars, and people can answer again.")
         text %= {"agreed": self._format_schedule(event), "time": self._format_schedule(new_event)}
         dropped = compute_dropped_meetings(event, new_event)
-        text = " ".join([text, *format_dropped_meetings(event, dropped)])
+        text = " ".join([text, *format_dropped_meetings(dropped, self.get_timezone(event))])
         return Confirmation(
             action=action,
             title=title,
@@ -174,11 +177,11 @@ class ScheduleView(ConfirmView):
     def _format_schedule(self, event: Event) -> str:
         if not event.slot:
             return ""
-        return format_schedule(event, event.tz, timezone.now())
+        return format_schedule(event, self.get_timezone(event), timezone.now())
 
 
-def _build_restore_confirmation(event: Event, day: date, busy_names: Sequence[str]) -> Confirmation:
-    sentences = format_conflicts(event, dict.fromkeys(busy_names, (event.all_occurrences[day],)))
+def _build_restore_confirmation(event: Event, day: date, busy_names: Sequence[str], tz: ZoneInfo) -> Confirmation:
+    sentences = format_conflicts(dict.fromkeys(busy_names, (event.all_occurrences[day],)), tz)
     if event.is_booking:
         sentences.append(gettext("The date is declined for attendees who are not free."))
     return Confirmation(

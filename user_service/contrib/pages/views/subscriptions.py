@@ -11,7 +11,6 @@ from rest_framework.exceptions import ValidationError
 
 from common.api.emails import parse_email
 from common.api.exceptions import InvalidRequest
-from common.contrib.pages.cookies import get_visitor_timezone
 from common.web.i18n import get_language_tag
 from user_service.contrib.events import store as event_store
 from user_service.contrib.events.exceptions import TooManyParticipants
@@ -20,7 +19,6 @@ from user_service.contrib.events.permissions import Credentials, RateLimit
 from user_service.contrib.notifications import tokens
 from user_service.contrib.notifications.services import subscriptions
 from user_service.contrib.pages import authentication, cookies
-from user_service.contrib.pages.context.summary import build_summary
 from user_service.contrib.pages.paths import event_path
 from user_service.contrib.pages.views.attendance import (
     ATTENDANCE_ACTIONS,
@@ -115,7 +113,7 @@ class SubscriptionView(ConfirmView):
 
     def _render_message(self, title: str, text: str) -> HttpResponse:
         event_id = self.kwargs["event_id"]
-        summary = build_summary(event_store.get(event_id), get_visitor_timezone(self.request))
+        summary = self.build_summary(event_store.get(event_id))
         context = {"title": title, "summary": summary, "text": text, "back_url": event_path(event_id)}
         return render(self.request, self.template_name, context)
 

@@ -13,14 +13,16 @@ const listFormat = new Intl.ListFormat(lang.startsWith("en") ? "en-GB" : lang);
 const selectedStarts = new Set(); // the starts that the organizer has selected, which are preserved when new responses arrive
 
 /** Returns the URL of the suggestions, with the recurrence that the organizer has selected. */
-export function buildSuggestionsUrl(baseUrl) {
+export function buildSuggestionsUrl(baseUrl, { getDayStart, formatWindowBound }) {
   const url = new URL(baseUrl);
   const { repeat, first, until } = document.getElementById("agree")?.elements ?? {};
   if (!repeat) return url.href;
-  const start = Math.max(Date.now(), Date.parse(`${first.value}T00:00`) || 0);
-  if (start > Date.now()) url.searchParams.set("start", first.value); // the default is the next full hour
+  const start = Math.max(Date.now(), getDayStart(first.value) || 0);
+  if (start > Date.now()) url.searchParams.set("start", formatWindowBound(first.value)); // the default is the next full hour
   const end = repeat.value ? Date.parse(until.value) + DAY_MILLISECONDS : start + SINGLE_SEARCH_DAYS * DAY_MILLISECONDS;
-  if (end > start && end < start + MAX_SERIES_DAYS * DAY_MILLISECONDS) url.searchParams.set("end", toIsoDate(end));
+  const endDate = end ? toIsoDate(end) : "";
+  const days = (getDayStart(endDate) - start) / DAY_MILLISECONDS;
+  if (days > 0 && days < MAX_SERIES_DAYS) url.searchParams.set("end", formatWindowBound(endDate));
   if (repeat.value) url.searchParams.set("repeat", repeat.value);
   else url.searchParams.delete("repeat");
   return url.href;

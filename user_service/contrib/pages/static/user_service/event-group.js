@@ -9,6 +9,13 @@ const parseTransitions = (transitions) => transitions.map(([since, offset, abbre
   { since: since * MINUTE_MILLISECONDS, offset: offset * MINUTE_MILLISECONDS, abbreviation }
 ));
 
+/** Returns the timestamp of a local time, such as `2030-01-08T10:00`. */
+function fromLocal(localTime, transitions) {
+  const wallTime = Date.parse(`${localTime}Z`);
+  const transition = transitions.filter(({ since, offset }) => since + offset <= wallTime).pop() ?? transitions[0];
+  return wallTime - transition.offset;
+}
+
 /**
  * Returns functions that format times in the page's time zone. The server supplies the UTC offsets, because the time zone
  * data of browsers is often out of date. `Intl` therefore only ever formats UTC here.
@@ -68,13 +75,17 @@ function createFormatters({ zone, eventZone, clocks, isAboutDays: isAllDay }) {
 
   /** Formats the day, in the page's time zone, of a local time in the event's time zone, such as `2030-01-08T10:00`. */
   function formatEventDay(localTime) {
-    const wallTime = Date.parse(`${localTime}Z`);
-    const transitions = parseTransitions(transitionsByZone[eventZone]);
-    const transition = transitions.filter(({ since, offset }) => since + offset <= wallTime).pop() ?? transitions[0];
-    return formatDay(wallTime - transition.offset);
+    return formatDay(fromLocal(localTime, parseTransitions(transitionsByZone[eventZone])));
   }
 
-  return { getTimeFormatter, formatDayPrefix, formatSlot, formatWeeklySlot, formatTimeRange, formatEventDay };
+  const getDayStart = (date) => fromLocal(`${date}T00:00`, pageTransitions);
+
+  /** Formats the start of a date of the page for a query, which would read a plain date in the event's time zone. */
+  function formatWindowBound(date) {
+    return zone === eventZone ? date : new Date(getDayStart(date)).toISOString();
+  }
+
+  return { getTimeFormatter, formatDayPrefix, formatSlot, formatWeeklySlot, formatTimeRange, formatEventDay, getDayStart, formatWindowBound };
 }
 
 /** Fills the element with this id, if the page has it, with what `render` returns for the JSON at its `data-source`. */
@@ -82,11 +93,12 @@ async function loadSection(id, render, buildUrl = (url) => url) {
   const container = document.getElementById(id);
   if (!container) return;
   const groupData = document.getElementById("group").dataset;
-  const url = buildUrl(container.dataset.source);
+  const formatters = createFormatters(groupData);
+  const url = buildUrl(container.dataset.source, formatters);
   container.dataset.asked = url;
   let nodes;
   try {
-    nodes = await render(await fetchJson(url), groupData, createFormatters(groupData));
+    nodes = await render(await fetchJson(url), groupData, formatters);
   } catch (error) {
     console.info(error);
     nodes = [gettext("This can’t be loaded right now. Reload the page to try again.")];

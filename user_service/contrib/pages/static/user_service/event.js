@@ -57,7 +57,9 @@ async function refresh() {
 
   const requestedAt = performance.now();
   const url = new URL(location);
-  // Another participant may have responded in another tab of this browser.
+  // In another tab of this browser, the time zone may have been switched, or another participant may have responded.
+  url.searchParams.delete("clock");
+  url.searchParams.set("timezone", eventData.timezone);
   if (responseForm) url.searchParams.set("as", responseForm.elements.before.value);
   const pageResponse = await fetch(url).catch(() => null);
   if (!pageResponse?.ok) return;

@@ -1,0 +1,50 @@
+"""An organizer in Honolulu with a poll in Tehran, where her Sunday evening is Monday morning."""
+
+import pytest
+from playwright.sync_api import Page, expect
+
+from tests.support.browser import SWITCH_TAB, OpenPage
+from tests.support.event_page import Event, schedule_button
+from tests.support.servers import System
+
+pytestmark = pytest.mark.extended
+
+
+@pytest.fixture
+def poll(system: System) -> Event:
+    event = Event(system, timezone="Asia/Tehran", dates=None, weekdays=["monday"], start="09:30", end="12:30")
+    event.respond("Dora", "09:30", "10:30", "monday")
+    return event
+
+
+@pytest.fixture
+def page(poll: Event, open_page: OpenPage) -> Page:
+    page = open_page(poll.organizer_link, timezone_id="Pacific/Honolulu")
+    expect(schedule_button(page)).to_be_visible()
+    return page
+
+
+def show_tehran_time(page: Page) -> None:
+    page.get_by_role("link", name="Show Asia/Tehran time").click()
+    expect(page.get_by_role("link", name="Show Pacific/Honolulu time")).to_be_visible()
+    page.wait_for_load_state()
+
+
+def test_series_starts_and_ends_on_the_dates_of_the_page(page: Page) -> None:
+    page.get_by_label("Starting on").fill("2030-01-07")
+    page.get_by_label("Until").fill("2030-01-27")
+    expect(page.locator("#best li").first).to_contain_text("From Sun 13 Jan")
+    schedule_button(page).click()
+
+    expect(page.locator(".agreed .time")).to_contain_text("every week until Sun 27 Jan")
+
+
+def test_tab_keeps_its_time_zone_when_another_tab_switches(page: Page, poll: Event) -> None:
+    page.context.new_page().goto(f"{poll.link}?clock=event")
+    poll.respond("Ben", "09:30", "10:30", "monday")
+
+    page.evaluate(SWITCH_TAB)
+
+    expect(page.locator("#best li").first).to_contain_text("Both people")
+    expect(page.locator("#best li").first).to_contain_text("Sundays, 20:00")
+    expect(page.locator("#agree [name=timezone]")).to_have_value("Pacific/Honolulu")
