@@ -78,7 +78,7 @@ class ManageParticipantsView(ConfirmView):
 
         key = renew_participant_key(event.id, name, credentials)
         personal_link = f"{build_event_url(event, self.request)}#{key}"
-        context = {"name": name, "personal_link": personal_link, "back_url": event_path(event.id)}
+        context = {"name": name, "personal_link": personal_link, "back_url": self.get_back_url()}
         return render(self.request, "user_service/event_renewed_link.html", context)
 
 

@@ -24,7 +24,8 @@ async function getSubmitErrorMessage(response) {
 
 function followRedirect(form, url) {
   if (url.pathname === location.pathname) {
-    history.replaceState(null, "", "?sent"); // a URL that differs only in its fragment would not reload the page
+    // A URL that differs only in its fragment would not reload the page. The query can select what the form edits.
+    history.replaceState(null, "", url.search ? `${url.search}&sent` : "?sent");
     location.replace(url);
   } else if (form.hasAttribute("data-again")) {
     location.replace(url); // going back would prompt to resubmit the form

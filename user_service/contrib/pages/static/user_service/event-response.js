@@ -165,7 +165,7 @@ export function enableAutosave(form, afterSave) {
     for (const error of form.querySelectorAll("[role=alert], .errorlist")) error.remove();
     nameField.removeAttribute("aria-invalid");
     changedAt = performance.now();
-    if (/^\?(person|new)/.test(location.search)) history.replaceState(null, "", response.headers.get("Location"));
+    if (/[?&](person|new)\b/.test(location.search)) history.replaceState(null, "", response.headers.get("Location"));
     if (form.hasAttribute("data-unsaved")) return; // changed again during the request
     if (nameField.value.trim() === savedNameField.value) {
       showStatus(getSavedMessage());
@@ -231,6 +231,18 @@ export function enableAutosave(form, afterSave) {
   }, { capture: true });
   // Unless a script has taken over the submit, the browser is about to load another page.
   addEventListener("submit", (event) => { if (!event.defaultPrevented) form.removeAttribute("data-unsaved"); });
+
+  // The link was rendered before the last changes, which may add the participant whom the next page has to show.
+  document.getElementById("switch-timezone")?.addEventListener("click", async (event) => {
+    if (event.ctrlKey || event.metaKey || event.shiftKey) return;
+    event.preventDefault();
+    const url = new URL(event.currentTarget.href);
+    await pendingSave;
+    if (form.hasAttribute("data-unsaved") && scheduleSave()) save();
+    await pendingSave;
+    if (savedNameField.value) url.searchParams.set(url.searchParams.has("person") ? "person" : "as", savedNameField.value);
+    location.assign(url);
+  });
 
   // Drafts. Unsaved changes are kept in sessionStorage, because the browser's form restoration would turn partly marked
   // hours into whole ones. A draft belongs to one participant and one time zone.

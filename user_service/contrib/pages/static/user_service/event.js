@@ -81,6 +81,13 @@ async function refresh() {
   if (idleSections.some(({ id }) => id === "group")) renderGroup();
 }
 
+// The form now has the participant's name. Keep it out of the address, which the visitor may send to others.
+const pageUrl = new URL(location);
+if (pageUrl.searchParams.has("as")) {
+  pageUrl.searchParams.delete("as");
+  history.replaceState(null, "", pageUrl);
+}
+
 renderGroup();
 const responseForm = document.getElementById("answer");
 const updateResponseForm = responseForm && enableAutosave(responseForm, refresh);

@@ -1,0 +1,58 @@
+"""Links and redirects lead back to the response that is being edited."""
+
+import re
+from html import unescape
+from typing import Any
+from urllib.parse import urljoin
+
+import pytest
+from django.test import Client
+
+from common.contrib.pages.cookies import TIMEZONE_COOKIE
+from tests.support.event_pages import DAY, create, save
+from tests.support.pages import read_form
+
+NAME, QUERY = "Dora & Co", "?person=Dora+%26+Co"
+
+
+@pytest.fixture
+def path(visitor: Client) -> str:
+    """The visitor's poll, with two responses."""
+    path = create(visitor)
+    save(visitor, path, "Ann", f"{DAY}.09")
+    save(Client(), path, NAME, f"{DAY}.10")
+    return path
+
+
+def follow(browser: Client, page: Any, text: str) -> Any:
+    [url] = re.findall(rf'href="([^"]*)"[^>]*>{text}</a>', page.text)
+    return browser.get(urljoin(page.wsgi_request.path, unescape(url)))
+
+
+@pytest.mark.parametrize(("query", "name"), [(QUERY, NAME), ("?person=", "")])
+def test_switching_the_time_zone_keeps_the_participant(visitor: Client, path: str, query: str, name: str) -> None:
+    visitor.cookies[TIMEZONE_COOKIE] = "Asia/Tokyo"
+
+    form = read_form(follow(visitor, visitor.get(path + query), "Show Europe/Berlin time"))
+
+    assert (form["before"], form["timezone"]) == ([name], ["Europe/Berlin"])
+
+
+@pytest.mark.parametrize(("button", "link"), [("remove", "Go back"), ("renew", "Cancel")])
+def test_canceled_confirmation_returns_to_the_participant(visitor: Client, path: str, button: str, link: str) -> None:
+    page = visitor.get(path + QUERY)
+    [action] = re.findall(r'action="([^"]*/people[^"]*)"', page.text)
+
+    confirmation = visitor.post(unescape(action), read_form(page) | {button: NAME})
+
+    assert read_form(follow(visitor, confirmation, link))["before"] == [NAME]
+
+
+def test_saving_in_an_older_tab_keeps_its_participant(visitor: Client, path: str) -> None:
+    older_tab = read_form(visitor.get(path))
+    visitor.post(f"{path}/key", {"csrfmiddlewaretoken": older_tab["csrfmiddlewaretoken"]})
+    save(visitor, path, "Cleo", f"{DAY}.11")
+
+    page = visitor.post(path, older_tab | {"free": f"{DAY}.12"}, follow=True)
+
+    assert read_form(page)["before"] == ["Ann"]
