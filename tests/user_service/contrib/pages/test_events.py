@@ -482,3 +482,21 @@ def test_date_picker_ignores_a_date_whose_week_starts_before_year_one(organizer:
     query = {"month": "", "dates": "0001-01-01"}
 
     assert organizer.get("/event/new", query, headers={"Accept-Language": "en-US"}).status_code == 200
+
+
+@pytest.mark.parametrize(
+    ("fields", "zone", "has_note"),
+    [
+        ({"start": "20:00", "end": "02:00"}, "UTC", True),
+        ({"start": "20:00", "end": "02:00", "kind": "weekdays", "weekdays": ["sunday"]}, "UTC", True),
+        ({"start": "09:00", "end": "17:00"}, "Asia/Tokyo", True),
+        ({"start": "20:00", "end": "02:00"}, "Asia/Tokyo", False),
+        ({"start": "20:00", "end": "00:00"}, "UTC", False),
+        ({"all_day": "on", "kind": "weekdays", "weekdays": ["friday", "saturday"]}, "UTC", False),
+    ],
+)
+def test_grid_explains_hours_after_midnight(visitor: Client, fields: dict[str, Any], zone: str, has_note: bool) -> None:
+    path = create(visitor, timezone="UTC", **fields)
+    visitor.cookies["w2meet_zone"] = zone
+
+    assert ("Hours after midnight are" in visitor.get(path).text) is has_note
