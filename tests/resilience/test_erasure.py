@@ -7,8 +7,6 @@ import pytest
 from tests.support.commands import Result, run
 from tests.support.servers import HOST, Redis, eventually
 
-pytestmark = pytest.mark.long
-
 ANN = "ann@example.org"
 READABLE_FILES = ("--rdbcompression", "no")
 
@@ -27,6 +25,7 @@ def is_on_disk(folder: Path) -> bool:
     return any(ANN.encode() in path.read_bytes() for path in folder.rglob("*") if path.is_file())
 
 
+@pytest.mark.extended
 def test_user_is_erased_from_disk_even_if_an_earlier_rewrite_is_running(tmp_path: Path) -> None:
     with Redis(tmp_path, None, *READABLE_FILES) as redis, redis.client() as client:
         create_ann(redis.url)
@@ -52,6 +51,7 @@ def test_denied_rewrite_is_a_warning_and_a_second_run_completes_it(tmp_path: Pat
         assert not is_on_disk(tmp_path)
 
 
+@pytest.mark.extended
 def test_redis_without_an_append_only_file_gets_none(tmp_path: Path) -> None:
     with Redis(tmp_path, None, "--appendonly", "no") as redis:
         create_ann(redis.url)
@@ -60,6 +60,7 @@ def test_redis_without_an_append_only_file_gets_none(tmp_path: Path) -> None:
         assert list(tmp_path.iterdir()) == []
 
 
+@pytest.mark.extended
 def test_replicas_are_reported(tmp_path_factory: pytest.TempPathFactory) -> None:
     with (
         Redis(tmp_path_factory.mktemp("master")) as master,

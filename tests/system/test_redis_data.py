@@ -11,15 +11,17 @@ from contextlib import suppress
 from pathlib import Path
 
 import pytest
+import requests
 from redis import ResponseError
 
 from compose.launcher.data_dir import lock_data_dir
 from tests.support.commands import Result
-from tests.support.servers import ROOT, TIMEOUT_SECONDS, Redis, eventually
+from tests.support.events import MONDAY
+from tests.support.factories import create_user, email
+from tests.support.servers import ROOT, TIMEOUT_SECONDS, Redis, System, eventually
 from user_service.store import keys
 
-pytestmark = pytest.mark.long
-
+BOB = keys.user(email("bob"))
 ZEROS = bytes(4096)
 HALF_COMMAND = b"*3\r\n$3\r\nSET\r\n$4\r\nha"
 
@@ -50,8 +52,9 @@ def store(data: Path, key: str) -> None:
 
 
 def load(data: Path) -> set[str]:
+    """Return the users, without the domain of their emails."""
     with Redis(data) as redis, redis.client() as client:
-        return {key.decode() for key in client.scan_iter(count=1000)}
+        return {keys.parse_email(key.decode()).partition("@")[0] for key in client.scan_iter("user:*")}
 
 
 def append(data: Path, tail: bytes) -> None:
@@ -63,23 +66,36 @@ def read_tree(folder: Path) -> dict[Path, bytes | None]:
     return {path: path.read_bytes() if path.is_file() else None for path in folder.rglob("*")}
 
 
+@pytest.fixture(scope="module")
+def snapshots(tmp_path_factory: pytest.TempPathFactory) -> Path:
+    """Copies of the data folder of a system: "new", "ann" with only that user, and "poll" with only an event."""
+    folder = tmp_path_factory.mktemp("snapshots")
+    live = folder / "live"
+    with System(DATA_DIR=str(live), WEB_CONCURRENCY="1") as system:
+        requests.get(f"{system.users}/users", timeout=30).raise_for_status()
+        shutil.copytree(live, folder / "new")
+        ann = create_user(system.users, "ann")
+        shutil.copytree(live, folder / "ann")
+        requests.delete(f"{system.users}/users/{ann}", timeout=30).raise_for_status()
+        requests.post(f"{system.users}/events", json=MONDAY | {"title": "Lunch"}, timeout=30).raise_for_status()
+        shutil.copytree(live, folder / "poll")
+    return folder
+
+
 @pytest.fixture
-def data(tmp_path: Path) -> Path:
-    """A data folder with the key "ann"."""
-    folder = tmp_path / "Ann's data"
-    with lock_data_dir(folder):
-        (folder / "calendar-key").write_text("first key")
-        (folder / "settings.json").write_text("{}")
-        store(folder, "ann")
+def data(snapshots: Path, tmp_path: Path) -> Path:
+    """A data folder with the user "ann"."""
+    folder = shutil.copytree(snapshots / "ann", tmp_path / "Ann's data")
+    (folder / "calendar-key").write_text("first key")
     return folder
 
 
 @pytest.fixture
 def backup(data: Path) -> Path:
-    """A backup of `data`, which has since got the key "bob"."""
+    """A backup of `data`, which has since got the user "bob"."""
     result = w2meet(data, "backup", "my backup.tar", REDIS_PASSWORD="secret")
     assert result.code == 0, result.err
-    store(data, "bob")
+    store(data, BOB)
     return data.parent / "my backup.tar"
 
 
@@ -106,6 +122,7 @@ def test_backup_is_private_and_restores_on_a_new_machine(backup: Path, tmp_path:
     assert {path.stat().st_mode & 0o777 for path in (backup, new / "calendar-key")} == {0o600}
 
 
+@pytest.mark.extended
 def test_copied_folder_restores_and_a_missing_key_is_kept(data: Path, tmp_path: Path) -> None:
     shutil.copytree(data, tmp_path / "copy", ignore=shutil.ignore_patterns("calendar-key"))
     append(data, ZEROS)
@@ -115,6 +132,17 @@ def test_copied_folder_restores_and_a_missing_key_is_kept(data: Path, tmp_path: 
     assert (load(data), (data / "calendar-key").read_text()) == ({"ann"}, "first key")
 
 
+def test_damaged_backup_is_not_restored(data: Path, backup: Path) -> None:
+    backup.write_bytes(backup.read_bytes().replace(b"\r\n*", b"\r\n?"))
+    before = read_tree(data)
+
+    result = w2meet(data, "restore", backup.name)
+
+    assert (result.code, read_tree(data)) == (1, before)
+    assert "Redis cannot load the data" in result.err
+
+
+@pytest.mark.extended
 def test_backup_that_is_cut_off_at_any_block_changes_nothing(data: Path, backup: Path, tmp_path: Path) -> None:
     with tarfile.open(backup) as archive:
         end = max(member.offset_data + member.size for member in archive)
@@ -128,6 +156,7 @@ def test_backup_that_is_cut_off_at_any_block_changes_nothing(data: Path, backup:
         assert result.err.endswith("Nothing was changed.\n")
 
 
+@pytest.mark.extended
 def test_half_written_last_command_is_accepted(data: Path) -> None:
     append(data, HALF_COMMAND)
 
@@ -135,17 +164,18 @@ def test_half_written_last_command_is_accepted(data: Path) -> None:
     assert load(data) == {"ann"}
 
 
+@pytest.mark.extended
 def test_backup_during_writes_and_a_rewrite_has_all_earlier_writes(data: Path, tmp_path: Path) -> None:
     with lock_data_dir(data), Redis(data) as redis, redis.client() as client, ThreadPoolExecutor() as pool:
         client.config_set("rdb-key-save-delay", 300_000)
         result = pool.submit(w2meet, data, "backup", "backup.tar")
         while not result.done():
-            client.incr("counter")
+            client.incr(BOB)
             with suppress(ResponseError):  # one is running
                 client.bgrewriteaof()
 
     assert result.result().code == w2meet(tmp_path / "new", "restore", "backup.tar").code == 0
-    assert load(tmp_path / "new") == {"ann", "counter"}
+    assert load(tmp_path / "new") == {"ann", "bob"}
 
 
 @pytest.mark.parametrize(
@@ -164,6 +194,7 @@ def test_failed_backup_keeps_the_previous_one(data: Path, backup: Path, tail: by
 
 
 @pytest.mark.parametrize("command", ["backup", "restore"])
+@pytest.mark.extended
 def test_ctrl_c_changes_nothing(data: Path, backup: Path, command: str) -> None:
     before = read_tree(data.parent)
     process = start(data, command, backup.name)
@@ -175,6 +206,7 @@ def test_ctrl_c_changes_nothing(data: Path, backup: Path, command: str) -> None:
     assert (process.returncode, read_tree(data.parent)) == (130, before)
 
 
+@pytest.mark.extended
 def test_mistakes_change_nothing(data: Path, backup: Path, tmp_path: Path) -> None:
     before = read_tree(tmp_path)
 
@@ -202,6 +234,7 @@ def test_repair_removes_zeros_only_after_confirmation(data: Path) -> None:
     assert any(path.read_bytes().endswith(ZEROS) for path in data.glob("replaced-*/**/*.aof"))
 
 
+@pytest.mark.extended
 def test_data_that_has_moved_to_another_redis_does_not_replace_the_backup(data: Path, backup: Path) -> None:
     store(data, keys.closed(keys.TAGS[0]))
     before = backup.read_bytes()
@@ -212,6 +245,7 @@ def test_data_that_has_moved_to_another_redis_does_not_replace_the_backup(data: 
     assert "has moved to another Redis" in result.err
 
 
+@pytest.mark.extended
 def test_restore_warns_of_a_folder_that_may_be_cut_off(data: Path, tmp_path: Path) -> None:
     shutil.copytree(data, tmp_path / "copy")
     assert "incomplete write" not in w2meet(data, "restore", "copy").err
@@ -228,6 +262,7 @@ def test_restore_warns_of_a_folder_that_may_be_cut_off(data: Path, tmp_path: Pat
     ],
     ids=["new files", "second old file"],
 )
+@pytest.mark.extended
 def test_previous_data_returns_if_a_move_fails(data: Path, backup: Path, tmp_path: Path, failure: str) -> None:
     failing_mv = tmp_path / "mv"
     failing_mv.write_text(f'#!/bin/sh\n{failure}\ncommand -p mv "$@"\n')
