@@ -234,6 +234,17 @@ def test_personal_link_opens_the_response_in_another_browser(organizer: Client, 
 
 
 @pytest.mark.quick
+@pytest.mark.quick
+def test_organizer_without_a_login_cannot_add_a_namesake(organizer: Client) -> None:
+    url = f"{create(organizer)}?person="
+    assert save(organizer, url, "Dora", f"{DAY}.09").status_code == 302
+
+    rejected = save(organizer, url, "Dora", f"{DAY}.10")
+
+    assert rejected.status_code == 403
+    assert read_form(organizer.get(f"{url}Dora"))["free"] == [f"{DAY}.09"]
+
+
 def test_organizer_can_edit_a_response_renew_a_link_and_remove_a_guest(organizer: Client, guest: Client) -> None:
     path = create(organizer)
     save(guest, path, "Ben", f"{DAY}.09")
