@@ -42,6 +42,7 @@ class Operator:
     def follow(self, command: str, typed: str = "", *, succeeds: bool = True) -> str:
         """Run the manual's line for "backup", "restore" or "repair". Return its output and its errors."""
         (line,) = re.findall(f"compose/redis-data {self.option} {command}[^`\n]*", PAGE.read_text())
+        line = re.sub(r"backup-.*\.tar", "backup.tar", line)  # the date can change during a test
         return self.run(f"exec 2>&1; {line}", typed, succeeds=succeeds)
 
     def in_redis(self, commands: str) -> str:

@@ -193,6 +193,22 @@ def test_failed_backup_keeps_the_previous_one(data: Path, backup: Path, tail: by
     assert message in result.err
 
 
+def test_system_that_has_lost_its_data_does_not_replace_the_backup(snapshots: Path, backup: Path) -> None:
+    before = read_tree(backup.parent)
+
+    result = w2meet(snapshots / "new", "backup", str(backup))
+
+    assert (result.code, read_tree(backup.parent)) == (1, before)
+    assert "no users or events" in result.err
+
+
+def test_new_system_gets_a_first_backup_that_a_user_or_a_poll_replaces(snapshots: Path, tmp_path: Path) -> None:
+    for name in ("new", "ann", "poll"):
+        result = w2meet(snapshots / name, "backup", str(tmp_path / "backup.tar"))
+
+        assert (result.code, "no users or events" in result.err) == (0, name == "new")
+
+
 @pytest.mark.parametrize("command", ["backup", "restore"])
 @pytest.mark.extended
 def test_ctrl_c_changes_nothing(data: Path, backup: Path, command: str) -> None:
