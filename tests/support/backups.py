@@ -83,12 +83,14 @@ def check_only_a_complete_backup_is_restored(operator: Operator) -> None:
     assert (operator.read_mark(), operator.in_redis(list_files)) == (later, before)
 
     backup.write_bytes(complete)
-    (replaced,) = re.findall(r"/data/replaced-\S+", operator.follow("restore"))
-    assert operator.read_mark() == saved
-
     (copy,) = re.findall(f"^- {operator.option.removeprefix('--').title()}: `(.*)`$", PAGE.read_text(), re.MULTILINE)
-    operator.run(f"{copy.replace('PATH', replaced)} && compose/redis-data {operator.option} restore replaced-data")
-    assert operator.read_mark() == later
+    for _ in range(2):  # the copy of the first undo is still there during the second
+        later = operator.write_mark()
+        (name,) = re.findall(r"/data/(replaced-\S+)", operator.follow("restore"))
+        assert operator.read_mark() == saved
+
+        operator.run(f"{copy.replace('NAME', name)} && compose/redis-data {operator.option} restore {name}")
+        assert operator.read_mark() == later
 
 
 def check_redis_that_cannot_start_is_restored(operator: Operator) -> None:
