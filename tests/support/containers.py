@@ -15,7 +15,7 @@ FILE = ROOT / "compose" / "compose.yaml"
 REDIS_IMAGE = "redis:7-alpine"
 TIMEOUT_SECONDS = 1200  # building the images on a busy machine takes some minutes
 # The tests have some of these in their environment, such as REDIS_URL.
-SETTINGS = set(re.findall(r"\$\{(\w+)", FILE.read_text()))
+SETTINGS = set(re.findall(r"\$\{(\w+)", FILE.read_text())) | {"COMPOSE_FILE", "COMPOSE_PROJECT_NAME"}
 
 
 def get_unavailable_reason() -> str | None:
