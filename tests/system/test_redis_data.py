@@ -287,3 +287,21 @@ def test_previous_data_returns_if_a_move_fails(data: Path, backup: Path, tmp_pat
     assert w2meet(data, "restore", backup.name, PATH=f"{tmp_path}:{os.environ['PATH']}").code == 1
 
     assert (load(data), (data / "calendar-key").read_text()) == ({"ann", "bob"}, "first key")
+
+
+@pytest.mark.extended
+@pytest.mark.parametrize(("command", "disk_kb"), [("backup", 10_000), ("restore", 6000)])
+def test_disk_of_redis_is_not_filled(data: Path, tmp_path: Path, command: str, disk_kb: int) -> None:
+    with Redis(data) as redis, redis.client() as client:
+        client.set(BOB, os.urandom(4_000_000))
+    assert w2meet(data, "backup", "backup.tar").code == 0
+    small_df = tmp_path / "df"  # only root could mount a small disk
+    small_df.write_text(f'#!/bin/sh\nset -- $(du -sk "{data}")\necho disk {disk_kb} $1 $(({disk_kb} - $1))\n')
+    small_df.chmod(0o755)
+    before = read_tree(tmp_path)
+
+    result = w2meet(data, command, "backup.tar", PATH=f"{tmp_path}:{os.environ['PATH']}")
+
+    assert result.code == 1
+    assert "kB of free space" in result.err
+    assert read_tree(tmp_path) == before
