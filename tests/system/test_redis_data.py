@@ -238,6 +238,7 @@ def test_mistakes_change_nothing(data: Path, backup: Path, tmp_path: Path) -> No
 
 
 def test_repair_removes_zeros_only_after_confirmation(data: Path) -> None:
+    store(data, "files@example.org")  # it starts like a line of a manifest
     append(data, ZEROS)
     before = read_tree(data)
 
