@@ -28,6 +28,7 @@ class ServerInfo(NamedTuple):
 
 
 def build_redis_command(port: int, data_dir: Path) -> list[str]:
+    _validate_restore_finished(data_dir)
     executable = find_redis_server(data_dir)
     command = [executable, str(COMPOSE_DIR / "redis.conf"), "--bind", HOST, "--port", str(port), "--dir", str(data_dir)]
     server = get_server_info(executable)
@@ -62,6 +63,16 @@ def get_server_info(executable: str) -> ServerInfo:
     if not match:
         return ServerInfo("", (0, 0))
     return ServerInfo(match[1] or "Valkey", (int(match[2]), int(match[3])))
+
+
+def _validate_restore_finished(data_dir: Path) -> None:
+    """Exit if a restore was killed after it had moved the previous data away. Redis would start without any."""
+    unpacked = next(data_dir.glob("tmp-redis-data-*/appendonly*"), None)
+    if unpacked and not any(data_dir.glob("appendonly*")):
+        sys.exit(
+            f"A restore or repair did not finish. Run `w2meet restore` with a backup, or with a folder replaced-... in "
+            f"{data_dir}. To start without data, delete {unpacked.parent}."
+        )
 
 
 def _get_min_versions(data_dir: Path) -> dict[str, Version]:

@@ -7,7 +7,7 @@ import subprocess
 import sys
 import tarfile
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import suppress
+from contextlib import closing, suppress
 from pathlib import Path
 
 import pytest
@@ -306,3 +306,18 @@ def test_disk_of_redis_is_not_filled(data: Path, tmp_path: Path, command: str, d
     assert result.code == 1
     assert "kB of free space" in result.err
     assert read_tree(tmp_path) == before
+
+
+@pytest.mark.extended
+def test_system_does_not_start_empty_after_a_killed_restore(data: Path, backup: Path, tmp_path: Path) -> None:
+    killing_mv = tmp_path / "mv"
+    killing_mv.write_text('#!/bin/sh\ncommand -p mv "$@"\nkill -9 0\n')  # `start` gives the command its own group
+    killing_mv.chmod(0o755)
+    assert w2meet(data, "restore", backup.name, PATH=f"{tmp_path}:{os.environ['PATH']}").code == -signal.SIGKILL
+
+    with closing(System(DATA_DIR=str(data)).start()) as system:
+        eventually(lambda: system.ready() or not system.running, "the result of the start")
+        assert "did not finish" in system.log
+
+    assert w2meet(data, "restore", backup.name).code == 0
+    assert (load(data), (data / "calendar-key").read_text()) == ({"ann"}, "first key")
