@@ -52,6 +52,17 @@ def test_denied_rewrite_is_a_warning_and_a_second_run_completes_it(tmp_path: Pat
 
 
 @pytest.mark.extended
+def test_rewrite_that_cannot_start_is_not_reported_as_an_outage(tmp_path: Path) -> None:
+    with Redis(tmp_path) as redis:
+        if not (tmp_path / "appendonlydir").exists():
+            pytest.skip("Redis 6.2 opens no file before a rewrite")
+        create_ann(redis.url)
+        (tmp_path / "appendonlydir" / "appendonly.aof.2.incr.aof").mkdir()  # the name of its next file
+
+        assert "Redis rejected the rewrite: Can't execute" in delete_ann(redis.url).err
+
+
+@pytest.mark.extended
 def test_redis_without_an_append_only_file_gets_none(tmp_path: Path) -> None:
     with Redis(tmp_path, None, "--appendonly", "no") as redis:
         create_ann(redis.url)

@@ -2,7 +2,10 @@
 
 import time
 
+from redis import ResponseError
+
 from common.api.exceptions import ServiceUnavailable
+from user_service.exceptions import RedisRejected
 from user_service.store.connection import DEFAULT_ALIAS, run_on_primaries
 
 REWRITE_TIMEOUT_SECONDS = 300
@@ -14,7 +17,13 @@ def rewrite_append_only_files() -> None:
     if not any(node.get("aof_enabled") for node in _fetch_info("persistence")):
         return
     _wait_for_rewrites()  # one that is running may have started before the deletion
-    run_on_primaries("BGREWRITEAOF", alias=DEFAULT_ALIAS)
+    try:
+        run_on_primaries("BGREWRITEAOF", alias=DEFAULT_ALIAS)
+    except ServiceUnavailable as exc:
+        reply = exc.__context__
+        if isinstance(reply, ResponseError) and not isinstance(exc, RedisRejected):  # an error without a translation
+            raise ServiceUnavailable(f"Redis rejected the rewrite: {str(reply).rstrip('.')}.") from None
+        raise
     _wait_for_rewrites()
     if any(node.get("aof_last_bgrewrite_status") == "err" for node in _fetch_info("persistence")):
         raise ServiceUnavailable("The rewrite failed. The log of Redis has the reason.")

@@ -75,7 +75,10 @@ class Command(ServiceCommand):
                 if has_replicas():
                     self.warn("Run BGREWRITEAOF on each replica of Redis, to erase the data from its disk too.")
         except ServiceUnavailable as exc:
-            self.warn(f"{exc.detail} Run this command again, or run BGREWRITEAOF on each Redis server.")
+            self.warn(
+                f"{exc.detail} Fix the cause, and run this command again. "
+                "If a managed Redis forbids BGREWRITEAOF, ask its provider when deleted data leaves the disk."
+            )
 
     def _report_orphaned_event(self, email: str, url: str) -> None:
         if not self.as_json and url not in self.organizers_by_url:
