@@ -50,9 +50,10 @@ class ServiceUtility(ManagementUtility):
         if commands_only:
             return "\n".join([*commands, *_DEVELOPER_COMMANDS])
         lines = [f"usage: {self.prog_name} COMMAND ...", ""]
+        width = max(map(len, commands))
         for name in commands:
             module = import_module(f"{get_commands()[name]}.management.commands.{name}")
-            lines.append(f"  {name:<17}{module.__doc__}")
+            lines.append(f"  {name:<{width}}  {module.__doc__}")
         developers = f"For developers: {', '.join(_DEVELOPER_COMMANDS)}"
         return "\n".join([*lines, "", developers, f"`{self.prog_name} COMMAND --help` explains a command."])
 

@@ -1,6 +1,7 @@
 """The help of manage.py."""
 
 import os
+import re
 import subprocess
 import sys
 
@@ -16,8 +17,8 @@ def test_help_lists_the_commands_that_work_here() -> None:
     output = run("user_service", "help")
 
     assert (output.code, output.err) == (0, "")
-    assert "\n  list_users       List users.\n" in output.out
-    assert "\n  check_health     Check the health" in output.out
+    assert re.search(r"\n  list_users +List users\.\n", output.out)
+    assert re.search(r"\n  check_health +Check the health", output.out)
     assert "spectacular" in output.out
     assert not any(command in output.out for command in ("migrate ", "flush", "dumpdata", "runserver"))
 
@@ -27,6 +28,7 @@ def test_each_command_has_its_own_description():
 
     descriptions = dict(line.split(maxsplit=1) for line in listing.splitlines())
     assert descriptions["list_users"] == "List users."
+    assert descriptions["reencrypt_calendars"].startswith("Finish a rotation")
     assert len(set(descriptions.values())) == len(descriptions)
 
 
