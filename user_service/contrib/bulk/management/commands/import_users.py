@@ -16,8 +16,7 @@ from django.core.management.base import CommandError, CommandParser
 from django.utils import timezone
 from rest_framework.exceptions import APIException
 
-from common.api.exceptions import format_error
-from common.management.base import ServiceCommand
+from common.management.base import ServiceCommand, format_errors
 from user_service.contrib.bulk import services
 from user_service.contrib.bulk.exceptions import FileFormatError
 from user_service.contrib.bulk.matching import match_users
@@ -172,7 +171,7 @@ class Command(ServiceCommand):
         if self.as_json:
             self.write_json({"line": line, "errors": errors})
         else:
-            self.warn(f"line {line}: {'; '.join(map(format_error, errors))}")
+            self.warn(f"line {line}: {'; '.join(format_errors(errors))}")
 
     def _print_summary(self) -> None:
         if not self.dry_run and (self.counts["created"] or self.counts["updated"]):
