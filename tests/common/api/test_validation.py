@@ -255,3 +255,25 @@ def test_json_may_be_nested_up_to_the_limit(client: APIClient, depth: int, code:
     body = b'{"text":' * depth + b"1" + b"}" * depth
 
     assert_problem(client.post("/echo", body, content_type="application/json"), 400, code=code)
+
+
+def test_repeated_parameter_with_brackets_gets_the_same_advice(client: APIClient) -> None:
+    errors = client.get("/echo?text=a&emails[]=a@b.cd&emails[]=b@b.cd").json()["errors"]
+
+    assert errors == [{"field": "emails[]", "message": "Write emails, without [].", "code": "repeated"}]
+
+
+@pytest.mark.parametrize(
+    ("query", "message", "code"),
+    [
+        ("number=7", "Send number in the JSON body, not in the URL.", "unknown"),
+        ("emails=a&emails=b", "Send emails in the JSON body, not in the URL.", "repeated"),
+        ("emails[]=a", "Send emails in the JSON body, not in the URL.", "unknown"),
+        ("typo=1", "Unknown field. Allowed: none.", "unknown"),
+        ("format=json&format=json", "Given more than once.", "repeated"),
+    ],
+)
+def test_field_in_the_url_of_a_post_belongs_in_the_body(client: APIClient, query: str, message: str, code: str) -> None:
+    [error] = client.post(f"/echo?{query}", {"text": "a"}, format="json").json()["errors"]
+
+    assert (error["message"], error["code"]) == (message, code)
