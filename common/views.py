@@ -76,7 +76,14 @@ def _filter_existing(links: dict[str, str]) -> dict[str, str]:
     return {name: link for name, link in links.items() if resolve(urlsplit(link).path).url_name != "not-found"}
 
 
-class HealthView(PublicView, ServiceView):
+class ProbeView(PublicView, ServiceView):
+    """A view that monitors poll."""
+
+    def check_unexpected_query(self, request: Request) -> None:
+        """Accept any parameter, because monitors add one to bypass caches."""
+
+
+class HealthView(ProbeView):
     """The health of this service and its dependencies."""
 
     related_links = {"Live": "live"}
@@ -98,7 +105,7 @@ class HealthView(PublicView, ServiceView):
         return Response(HealthSerializer(report).data, status=status)
 
 
-class LiveView(PublicView, ServiceView):
+class LiveView(ProbeView):
     """Whether this process responds."""
 
     @extend_schema(operation_id="live", responses=LiveSerializer)

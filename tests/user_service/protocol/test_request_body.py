@@ -145,7 +145,7 @@ def test_slow_body_returns_408(short_timeout_service: Service) -> None:
         assert_problem_sent(read_until_closed(connection), 408, BODY_TIMEOUT_MESSAGE)
 
 
-@pytest.mark.parametrize("beginning", [b"/health/live?", b"/users/"])
+@pytest.mark.parametrize("beginning", [b"/metrics?", b"/users/"])
 def test_request_line_has_at_most_64_kib(server: Service, beginning: bytes) -> None:
     longest = beginning.ljust(64 * 1024 - len(b"GET  HTTP/1.1"), b"a")
 
