@@ -4,65 +4,47 @@ import re
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from functools import reduce
 from operator import or_
-from typing import NamedTuple
 
 from common.domain import week
 from common.domain.week import DAYS
+from user_service.daygroups import Entry, Group, Part, Range, build_groups
 
 MIDNIGHT = week.format_time(week.QUARTERS_PER_DAY)  # 24:00
 
 # Three groups: the hour, the minute, and the "a" or "p" of am and pm.
 _TIME_PATTERN = r"(\d{1,2})(?:(?:[:.]|\s*(?:h|uhr)\s*)(\d\d)(?::00)?)?(?:\s*(?:h|uhr)\b)?\s*(?:([ap])\.?m\.?)?"
-# Two groups: the first and the last day.
-_DAYS_PATTERN = r"([a-z]+)\.?(?:-([a-z]+)\.?)?:?"
-_TIME = re.compile(_TIME_PATTERN, re.ASCII | re.IGNORECASE)
-_PART = re.compile(rf"(?:{_DAYS_PATTERN})?\s*(?:{_TIME_PATTERN}-{_TIME_PATTERN})?", re.ASCII)
+_OFF_PATTERN = r"(?:none|off|closed)\b"
+_DAY_PATTERN = rf"(?!{_OFF_PATTERN})([a-z]+)(?![a-z])\.?"
+# Three groups: the first day, the last day, and the colon or dash after them.
+_DAYS_PATTERN = rf"{_DAY_PATTERN}(?:-{_DAY_PATTERN})?( ?:-*|-+)?"
+_HYPHEN_PATTERN = r"[-\u2010-\u2015\u2212]"
 # The words are English, German, French and Spanish.
+_DASH_PATTERN = rf"(?:{_HYPHEN_PATTERN}|\b(?:to|through|thru|until|bis|à|hasta|a(?=\s+\d))\b)"
+_TIME = re.compile(_TIME_PATTERN, re.ASCII | re.IGNORECASE)
+_PART = re.compile(
+    rf"(?:{_DAYS_PATTERN})?\s*(?:({_OFF_PATTERN})|{_TIME_PATTERN}-{_TIME_PATTERN})?", re.ASCII | re.IGNORECASE
+)
+# A dash joins lines, unless it ends one before the next day, as in "Tue -".
 # The lookbehind tries a run of whitespace only once, from its start. Otherwise the time would grow with its square.
-_DASH = re.compile(r"(?:(?<!\s)\s+)?(?:[-\u2010-\u2015\u2212]|\b(?:to|until|bis|à|hasta|a(?=\s+\d))\b)\s*")
-_SEPARATOR = re.compile(r"[,;&\n]|\b(?:and|und|et|y|from|von|de)\b")
-_UNICODE_SPACE = re.compile(r"[^\S\n]")  # includes the no-break spaces that browsers and spreadsheets put before "AM"
+_DASH = re.compile(rf"(?:(?<!\s)\s+)?(?:{_HYPHEN_PATTERN}(?= *\n\s*[a-z])|{_DASH_PATTERN}\s*)", re.IGNORECASE)
+_BULLET = re.compile(
+    rf"^ *(?:[*+•·◦▪●]|\d[.)](?= +[a-z]{{2}})|{_HYPHEN_PATTERN}(?= *{_TIME_PATTERN} ?{_DASH_PATTERN}))(?= *\w)",
+    re.IGNORECASE,
+)
+_HYPHEN_BEFORE_DAY = re.compile(rf"^ *{_HYPHEN_PATTERN}(?= *[a-z])", re.IGNORECASE | re.MULTILINE)
+_SEPARATOR = re.compile(r"([,;&\n]|/(?= *[a-z]{2})|\b(?:and|und|et|y|from|von|de)\b)", re.IGNORECASE)
+_UNICODE_SPACE = re.compile(r"[^\S\n]+")  # includes the no-break spaces that browsers and spreadsheets put before "AM"
 # Without am or pm, a range that starts before the first of these times and ends before the second, such as 1-5 or 5-9,
 # probably means the afternoon. One that ends later, such as 4-12, is probably an early shift.
 _EARLIEST_USUAL_START = "06:00"
 _EARLIEST_SHIFT_END = "10:00"
+_DAY_SETS = {"weekday": DAYS[:5], "weekend": DAYS[5:]}
 _NOON = "12:00"
 _NO_DAY = ""  # the `day` of a range in a text without days
 
 
 class AmbiguousRangeError(ValueError):
     """A range could be meant on a 12-hour or a 24-hour clock."""
-
-
-class _Range(NamedTuple):
-    """A parsed range.
-
-    Attributes:
-        text: The range as it appears in error messages.
-        start: The start, as HH:MM.
-        end: The end, as HH:MM.
-        is_explicit: Whether the half of the day is clear, from am or pm, a leading zero, or `has_24_hour_time`.
-        has_24_hour_time: Whether the end was typed as 13:00 or later, or as midnight on a 24-hour clock.
-    """
-
-    text: str
-    start: str
-    end: str
-    is_explicit: bool
-    has_24_hour_time: bool
-
-    @property
-    def minutes(self) -> int:
-        """A bitmask with one bit for each minute of the day."""
-        start, end = (int(time[:2]) * 60 + int(time[3:]) for time in (self.start, self.end))
-        return (1 << end) - (1 << start)
-
-
-class _Group(NamedTuple):
-    """A list of days, such as "Mon, Wed", and the ranges that follow it."""
-
-    days: list[str]
-    ranges: list[_Range]
 
 
 def normalize_time(text: str) -> str:
@@ -76,19 +58,37 @@ def normalize_time(text: str) -> str:
     return _format_time(hour, minute, meridiem) or text
 
 
-def parse_ranges(
-    text: str, days: Sequence[str] = (), warn: Callable[[str], None] | None = None
-) -> list[dict[str, str]]:
+def parse_ranges(text: str, warn: Callable[[str], None] | None = None) -> list[dict[str, str]]:
     """Parse a text such as `Mon-Fri 9-12, 13:00-17:00; sat 9am-12pm` into input for `IntervalSerializer`.
 
-    `days` applies to the ranges before the first day in the text. The serializer checks that the times are quarters of
-    an hour. `warn` receives a message for each guess: an early shift such as `4-12`, a morning after later hours of its
-    day, as in `9-17, 7-9`, and overlapping hours of a day.
+    The serializer checks that the times are quarters of an hour. `warn` receives a message for each guess, such as a
+    blank day, an early shift like `4-12`, or overlapping hours of a day.
 
     Raises:
         ValueError: With a message for the user.
     """
-    groups = _parse_groups(text, days)
+    groups, warnings = build_groups(_parse_entries(text))
+    intervals = _build_intervals(groups, warn)
+    if warn:
+        for warning in warnings:
+            warn(warning)
+    return intervals
+
+
+def parse_times(text: str, warn: Callable[[str], None] | None = None) -> list[dict[str, str]]:
+    """Like `parse_ranges`, for a text without days, such as `9-12 and 2pm to 3:30pm`."""
+    ranges = []
+    for part in _parse_parts(text):
+        if part.days:
+            raise ValueError("These times are for the dates above, so leave out the days of the week.")
+        if part.range is None:
+            raise _syntax_error(part.text)
+        ranges.append(part.range)
+    intervals = _build_intervals([Group([_NO_DAY], ranges)], warn)
+    return [{"start": interval["start"], "end": interval["end"]} for interval in intervals]
+
+
+def _build_intervals(groups: Sequence[Group], warn: Callable[[str], None] | None) -> list[dict[str, str]]:
     for group in groups:
         _check_half_of_day(group.ranges)
     first_groups = _find_first_groups(groups, warn)
@@ -104,41 +104,25 @@ def parse_ranges(
     ]
 
 
-def parse_times(text: str, warn: Callable[[str], None] | None = None) -> list[dict[str, str]]:
-    """Like `parse_ranges`, for a text without days, such as `9-12 and 2pm to 3:30pm`."""
-    ranges = parse_ranges(text, days=[_NO_DAY], warn=warn)
-    if any(time_range["day"] != _NO_DAY for time_range in ranges):
-        raise ValueError("These times are for the dates above, so leave out the days of the week.")
-    return [{"start": time_range["start"], "end": time_range["end"]} for time_range in ranges]
+def _parse_entries(text: str) -> list[Entry]:
+    entries: list[Entry] = []
+    previous = None
+    for part in _parse_parts(text):
+        if part.days:
+            if previous is None or previous.has_times or previous.is_label:  # otherwise a list of days continues
+                entries.append([])
+        elif previous is None or previous.is_off or (part.is_off and previous.range):
+            raise ValueError(f"{part.text!r} has no days.")
+        entries[-1].append(part)
+        previous = part
+    if previous and not previous.has_times:
+        stands_alone = previous.is_label or entries[-1][0].starts_sentence  # unlike in "Mon 9-17 and Tue"
+        if not stands_alone or not any(entry[-1].has_times for entry in entries):
+            raise ValueError(f"{previous.text!r} has no times.")
+    return entries
 
 
-def _parse_groups(text: str, days: Sequence[str]) -> list[_Group]:
-    groups = [_Group(list(days), [])]
-    is_awaiting_times = False
-    part = ""
-    for part in _split(text):
-        match = _PART.fullmatch(part)
-        if match is None:
-            raise _syntax_error(part)
-        first_day, last_day, start_hour = match.group(1, 2, 3)
-        if first_day:
-            if not is_awaiting_times:  # otherwise this continues a list, as in "Mon, Wed 9-12"
-                groups.append(_Group([], []))
-            # Without duplicates, the result grows only in proportion to the text.
-            new_days = [day for day in _expand_days(first_day, last_day or first_day) if day not in groups[-1].days]
-            groups[-1].days.extend(new_days)
-            is_awaiting_times = True
-        if start_hour:
-            if not groups[-1].days:
-                raise ValueError(f"{part!r} has no days.")
-            groups[-1].ranges.append(_parse_range(match))
-            is_awaiting_times = False
-    if is_awaiting_times:
-        raise ValueError(f"{part!r} has no times.")
-    return groups
-
-
-def _find_first_groups(groups: Sequence[_Group], warn: Callable[[str], None] | None) -> dict[str, int]:
+def _find_first_groups(groups: Sequence[Group], warn: Callable[[str], None] | None) -> dict[str, int]:
     """Return the index of the first group that counts, for each day whose earlier hours are replaced.
 
     A range inside the earlier hours of its day would add nothing. So its group is an exception, as Friday is in
@@ -168,21 +152,43 @@ def _find_first_groups(groups: Sequence[_Group], warn: Callable[[str], None] | N
     return first_groups
 
 
-def _split(text: str) -> list[str]:
-    parts = _SEPARATOR.split(_DASH.sub("-", _UNICODE_SPACE.sub(" ", text.lower())))
-    return [part.strip() for part in parts if part.strip()]
+def _split(text: str) -> Iterator[tuple[str, str]]:
+    """Yield the separators before each part, and the part as it was typed, without its bullet."""
+    lines = _UNICODE_SPACE.sub(" ", text).split("\n")
+    text = "\n".join(_BULLET.sub("", line) for line in lines).strip()
+    if _HYPHEN_BEFORE_DAY.match(text):  # outside a list, "- Fri" continues the line before it
+        text = _HYPHEN_BEFORE_DAY.sub("", text)
+    text = _DASH.sub(lambda dash: dash[0].replace("\n", " "), text)
+    pieces = ["", *_SEPARATOR.split(text)]
+    separators = []
+    for separator, part in zip(pieces[::2], pieces[1::2], strict=True):
+        separators.append(separator)
+        if part.strip():
+            yield "".join(separators), part.strip()
+            separators.clear()
 
 
-def _parse_range(match: re.Match[str]) -> _Range:
-    """Return the range in a match of `_PART`."""
-    part = match[0]
-    start_hour, start_minute, start_meridiem, end_hour, end_minute, end_meridiem = match.groups()[2:]
+def _parse_parts(text: str) -> Iterator[Part]:
+    for separator, part in _split(text):
+        match = _PART.fullmatch(_DASH.sub("-", part))
+        if match is None:
+            raise _syntax_error(part)
+        first_day, last_day, label_mark, off_word, *times = match.groups()
+        days = _expand_days(first_day, last_day) if first_day else []
+        time_range = _parse_range(part, times) if any(times) else None
+        yield Part(part, separator, days, time_range, is_label=bool(label_mark), is_off=bool(off_word))
+
+
+def _parse_range(part: str, times: Sequence[str]) -> Range:
+    """`times` has the groups of `_TIME_PATTERN` for the start and the end."""
+    start_hour, start_minute, start_meridiem, end_hour, end_minute, end_meridiem = times
     start = _format_time(start_hour, start_minute, start_meridiem)
     end = _format_time(end_hour, end_minute, end_meridiem)
     if start is None or end is None:
         raise _syntax_error(part)
     if bool(start_meridiem) != bool(end_meridiem):  # 8-10pm could start in the morning
         raise AmbiguousRangeError(f"{part!r} has am or pm on only one time. Add it to both, as in 9am-5pm.")
+    has_equal_times = start == end
     if end == "00:00":
         end = MIDNIGHT
     if end <= start:  # 9-5 could be a day or a night
@@ -192,10 +198,10 @@ def _parse_range(match: re.Match[str]) -> _Range:
         )
     has_24_hour_time = not end_meridiem and end >= "13:00"
     is_explicit = bool(start_meridiem) or start_hour.startswith("0") or has_24_hour_time
-    return _Range(part, start, end, is_explicit, has_24_hour_time)
+    return Range(part, start, end, is_explicit, has_24_hour_time, has_equal_times)
 
 
-def _check_half_of_day(ranges: Sequence[_Range]) -> None:
+def _check_half_of_day(ranges: Sequence[Range]) -> None:
     """Reject a range that probably means the afternoon, such as `1-5`, or `7-9` after `9-12`.
 
     `ranges` are those of the same days, as typed. If one of them has an hour above 12, all use a 24-hour clock.
@@ -214,7 +220,7 @@ def _check_half_of_day(ranges: Sequence[_Range]) -> None:
         latest_start = max(latest_start, time_range.start)
 
 
-def _find_possible_afternoons(groups: Sequence[_Group], first_groups: Mapping[str, int]) -> Iterator[_Range]:
+def _find_possible_afternoons(groups: Sequence[Group], first_groups: Mapping[str, int]) -> Iterator[Range]:
     """Yield the early shifts, and the mornings that follow later hours of one of their days."""
     latest_starts: dict[str, str] = {}
     for index, group in enumerate(groups):
@@ -245,16 +251,18 @@ def _format_time(hour: str, minute: str | None, meridiem: str | None) -> str | N
     return f"{hours:02d}:{minute or '00'}"
 
 
-def _expand_days(first: str, last: str) -> list[str]:
+def _expand_days(first: str, last: str | None) -> list[str]:
     """Return the days from `first` through `last`. The range can wrap around, as in Fri-Mon."""
+    if not last and (days := _DAY_SETS.get(first.lower().removesuffix("s"))):
+        return list(days)
     start = _parse_day(first)
-    length = (_parse_day(last) - start) % len(DAYS) + 1
+    length = (_parse_day(last or first) - start) % len(DAYS) + 1
     return [DAYS[(start + offset) % len(DAYS)] for offset in range(length)]
 
 
 def _parse_day(word: str) -> int:
     """Return the index of a weekday. It can be plural, or abbreviated to two letters or more."""
-    matches = [index for index, day in enumerate(DAYS) if day.startswith(word.removesuffix("s"))]
+    matches = [index for index, day in enumerate(DAYS) if day.startswith(word.lower().removesuffix("s"))]
     if len(word) < 2 or len(matches) != 1:
         raise ValueError(f"{word!r} is no day.")
     return matches[0]

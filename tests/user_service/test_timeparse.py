@@ -5,7 +5,7 @@ import re
 import pytest
 
 from common.domain.week import DAYS
-from user_service.timeparse import normalize_time, parse_ranges
+from user_service.timeparse import normalize_time, parse_ranges, parse_times
 
 WORKDAYS = DAYS[:5]
 
@@ -88,23 +88,31 @@ def test_several_days_can_have_the_same_times(text: str, expected: list[tuple[st
 @pytest.mark.parametrize(
     ("text", "message"),
     [
-        ("Mon 9-5", "'mon 9-5' ends before it starts. Write 17:00 or 5pm"),
+        ("Mon 9-5", "'Mon 9-5' ends before it starts. Write 17:00 or 5pm"),
         ("Mon 22:00-02:00", "A night needs two ranges: until 24:00, and from 00:00 on the next day."),
         ("Mon-Fri 9-12, 1-5", "'1-5' could be before or after noon. Write 13:00-17:00 or 1pm-5pm"),
         ("Mon 9-12, 7-9", "'7-9' could be before or after noon."),
         ("Mon 9am-1pm, 2:30-5", "'2:30-5' could be before or after noon."),
-        ("Mon 5:45-8", "'mon 5:45-8' could be before or after noon."),
-        ("Mon 5-9:45", "'mon 5-9:45' could be before or after noon."),
+        ("Mon 5:45-8", "'Mon 5:45-8' could be before or after noon."),
+        ("Mon 5-9:45", "'Mon 5-9:45' could be before or after noon."),
         ("Mon 9-12, 5-11", "'5-11' could be before or after noon."),
-        ("Mon 13-17; Tue 1-5", "'tue 1-5' could be before or after noon."),
-        ("Mon 9 a", "Cannot read 'mon 9 a'."),
-        ("Mon-Fri 9-5pm", "'mon-fri 9-5pm' has am or pm on only one time. Add it to both, as in 9am-5pm."),
-        ("Mon 8am-10", "'mon 8am-10' has am or pm on only one time."),
+        ("Mon 13-17; Tue 1-5", "'Tue 1-5' could be before or after noon."),
+        ("Mon 9 a", "Cannot read 'Mon 9 a'."),
+        ("Mon-Fri 9-5pm", "'Mon-Fri 9-5pm' has am or pm on only one time. Add it to both, as in 9am-5pm."),
+        ("Mon 8am-10", "'Mon 8am-10' has am or pm on only one time."),
         ("9-17", "'9-17' has no days."),
-        ("Monday", "'monday' has no times."),
-        ("Di 9-12", "'di' is no day."),
-        ("T 9-12", "'t' is no day."),
-        ("Mon 9-12 or so", "Cannot read 'mon 9-12 or so'."),
+        ("Monday", "'Monday' has no times."),
+        ("Mon:\nTue:", "'Tue:' has no times."),
+        ("Mon 9-17 and Tue", "'Tue' has no times."),
+        ("none", "'none' has no days."),
+        ("-", "Cannot read '-'."),
+        ("Tue off, 9-12", "'9-12' has no days."),
+        ("Mon,Tue\n9-17,off", "'off' has no days."),
+        ("Tue: n/a", "Cannot read 'Tue: n/a'."),
+        ("- Mon 9-12\n- Wed 14 to 16ish", "Cannot read 'Wed 14 to 16ish'."),
+        ("Di 9-12", "'Di' is no day."),
+        ("T 9-12", "'T' is no day."),
+        ("Mon 9-12 or so", "Cannot read 'Mon 9-12 or so'."),
     ],
 )
 def test_ambiguous_times_are_errors(text: str, message: str) -> None:
@@ -127,7 +135,7 @@ def test_early_shift_is_read_as_written(times, start, end, has_warning):
     warnings = []
 
     assert parse_ranges(f"Mon {times}", warn=warnings.append) == [{"day": "monday", "start": start, "end": end}]
-    assert warnings == [f"'mon {times}' is read as {start}-{end}. For the afternoon, add pm."] * has_warning
+    assert warnings == [f"'Mon {times}' is read as {start}-{end}. For the afternoon, add pm."] * has_warning
 
 
 @pytest.mark.parametrize(
@@ -135,9 +143,9 @@ def test_early_shift_is_read_as_written(times, start, end, has_warning):
     [
         ("Mon-Fri 9-13, 2-6", "'2-6' is read as 02:00-06:00"),
         ("Mon-Fri 9-17, 7-9", "'7-9' is read as 07:00-09:00"),
-        ("Mon-Fri 9-12; Mon-Fri 7-9", "'mon-fri 7-9' is read as 07:00-09:00"),
-        ("Mon-Fri 9am-12pm; Wed 6:30-8", "'wed 6:30-8' is read as 06:30-08:00"),
-        ("Mon 13-17; Mon 4-12", "'mon 4-12' is read as 04:00-12:00"),
+        ("Mon-Fri 9-12; Mon-Fri 7-9", "'Mon-Fri 7-9' is read as 07:00-09:00"),
+        ("Mon-Fri 9am-12pm; Wed 6:30-8", "'Wed 6:30-8' is read as 06:30-08:00"),
+        ("Mon 13-17; Mon 4-12", "'Mon 4-12' is read as 04:00-12:00"),
         ("Mon-Fri 9-17, 07-09", None),
         ("Mon-Fri 9-17, 7am-9am", None),
         ("Mon-Fri 7-9, 13-17", None),
@@ -156,24 +164,24 @@ def test_hours_that_step_back_get_a_warning_if_they_could_be_an_afternoon(text, 
 @pytest.mark.parametrize(
     ("text", "friday", "warning"),
     [
-        ("Mon-Fri 9-17; Fri 9-13", ["09:00-13:00"], "'fri 9-13' replaces the earlier hours of Friday."),
-        ("Mon-Fri 9-17; Thu, Fri 9-13", ["09:00-13:00"], "'fri 9-13' replaces the earlier hours of Thursday, Friday."),
-        ("Mon-Fri 9-12, 13-17; Fri 9-12", ["09:00-12:00"], "'fri 9-12' replaces the earlier hours of Friday."),
-        ("Mon-Fri 9-12, 12-17; Fri 10-14", ["10:00-14:00"], "'fri 10-14' replaces the earlier hours of Friday."),
+        ("Mon-Fri 9-17; Fri 9-13", ["09:00-13:00"], "'Fri 9-13' replaces the earlier hours of Friday."),
+        ("Mon-Fri 9-17; Thu, Fri 9-13", ["09:00-13:00"], "'Fri 9-13' replaces the earlier hours of Thursday, Friday."),
+        ("Mon-Fri 9-12, 13-17; Fri 9-12", ["09:00-12:00"], "'Fri 9-12' replaces the earlier hours of Friday."),
+        ("Mon-Fri 9-12, 12-17; Fri 10-14", ["10:00-14:00"], "'Fri 10-14' replaces the earlier hours of Friday."),
         (
             "Mon-Fri 9-17; Fri 9-13, 19-21",
             ["09:00-13:00", "19:00-21:00"],
-            "'fri 9-13, 19-21' replaces the earlier hours of Friday.",
+            "'Fri 9-13, 19-21' replaces the earlier hours of Friday.",
         ),
         (
             "Mon-Fri 9-17; Fri 9-11; Fri 14-16",
             ["09:00-11:00", "14:00-16:00"],
-            "'fri 9-11' replaces the earlier hours of Friday.",
+            "'Fri 9-11' replaces the earlier hours of Friday.",
         ),
         (
             "Mon-Fri 9-17; Fri 8-13",
             ["09:00-17:00", "08:00-13:00"],
-            "'fri 8-13' overlaps the earlier hours of Friday, and is added to them.",
+            "'Fri 8-13' overlaps the earlier hours of Friday, and is added to them.",
         ),
         ("Mon-Fri 9-17; Fri 19-21", ["09:00-17:00", "19:00-21:00"], None),
         ("Mon-Fri 9-17; Fri 9-17", ["09:00-17:00"], None),
@@ -191,3 +199,101 @@ def test_hours_inside_earlier_ones_replace_those_of_their_day(text, friday, warn
 
 def test_repeated_days_do_not_multiply_the_ranges() -> None:
     assert len(parse_ranges("Mon-Sun, " * 100 + "9-10, 11-12")) == 14
+
+
+def assert_week(text: str, plain_text: str, *expected_warnings: str) -> None:
+    warnings: list[str] = []
+
+    assert parse_ranges(text, warn=warnings.append) == parse_ranges(plain_text)
+    assert [warning.partition(".")[0] for warning in warnings] == list(expected_warnings)
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        "Monday 9-17\nTuesday\nWednesday 10-14",
+        "Monday\t9-17\r\nTuesday\t\r\n\r\nWednesday\t10-14\r\n",
+        "Mon from 9 to 17\nTue\nWed from 10 to 14",
+        "Mon 9-17;\nTue;\nWed 10-14",
+        "Mon 9-17\nTue:\nWed 10-14",
+        "Mon 9-17\nTue -\nWed 10-14",
+        "Mon: 9-17\nTue: \u2013\nWed: 10-14",
+        "Mon: 9-17; Tue: ; Wed: 10-14",
+        "Mon: 9-17, Tue: , Wed: 10-14",
+        "Mon:\n9-17\nTue:\nWed:\n10-14",
+        "Mon\n9-17\nTue\n-\nWed\n10-14",
+        "- Mon - 9-17\n- Tue -\n- Wed - 10-14",
+        "- Mon 9-17\n- Tue\n- Wed 10-14",
+        "Tue\nMon 9-17\nWed 10-14",
+        "Mon 9-17; Wed 10-14; Tue",
+    ],
+)
+def test_blank_day_is_a_day_off(text: str) -> None:
+    assert_week(text, "Mon 9-17; Wed 10-14", "A day without times is read as a day off: Tuesday")
+
+
+@pytest.mark.parametrize(
+    ("text", "plain_text"),
+    [
+        ("Tue\nWed 10-14", "Tue-Wed 10-14"),
+        ("Tue\nWed\n10-14", "Tue-Wed 10-14"),
+        ("Mon 9-17; Tue; Wed 10-14", "Mon 9-17; Tue-Wed 10-14"),
+        ("Mon 9-17, Tue, Wed 10-14", "Mon 9-17; Tue-Wed 10-14"),
+        ("Mon,9-17\nTue,\nWed,10-14", "Mon 9-17; Tue-Wed 10-14"),
+        ("Mon\n9-17\nTue\nWed\n10-14", "Mon 9-17; Tue-Wed 10-14"),
+    ],
+)
+def test_blank_day_that_could_start_a_list_shares_its_hours_with_a_warning(text: str, plain_text: str) -> None:
+    assert_week(text, plain_text, "Tuesday, Wednesday each get 10:00-14:00")
+
+
+@pytest.mark.parametrize(
+    ("text", "plain_text"),
+    [
+        ("Mon, Tue 9-17", "Mon-Tue 9-17"),
+        ("Mon 9-17\nTue, Wed 10-14", "Mon 9-17; Tue-Wed 10-14"),
+        ("Mon\n9-17\nTue:\n10-14\nWed -\n8-9", "Mon 9-17; Tue 10-14; Wed 8-9"),
+        ("Mon to\nFri 9 -\n17", "Mon-Fri 9-17"),
+        ("Mon 9h\n- 12h\n14h-17h", "Mon 9-12, 14-17"),
+        ("Mon\n- Fri 9\n- 17", "Mon-Fri 9-17"),
+        ("Mon 9-17\nTue: none\nWed - OFF\nThu\nClosed\nFri 9-17", "Mon, Fri 9-17"),
+        ("Mon-Fri 9-17; Tue, Wed off", "Mon, Thu, Fri 9-17"),
+        ("Fri-Sun off; Mon-Fri 9-17", "Mon-Thu 9-17"),
+        ("Monday - 9am to 5pm", "Mon 9-17"),
+        ("Mon - Fri - 9AM - 5PM", "Mon-Fri 9-17"),
+        ("Mon/Wed / Fri 9-12", "Mon, Wed, Fri 9-12"),
+        ("Monday through Friday 9am-5pm", "Mon-Fri 9-17"),
+        ("weekdays 9-17, Weekend 10-12", "Mon-Fri 9-17; Sat-Sun 10-12"),
+        ("- Mon 9-12\n- Wed 14-16", "Mon 9-12; Wed 14-16"),
+        ("\u2022\tMon 9-12\n * Wed 14-16", "Mon 9-12; Wed 14-16"),
+        ("1. Mon 9-12\n2) Wed 14-16", "Mon 9-12; Wed 14-16"),
+        ("Mon:\n- 9-12\n- 14-16", "Mon 9-12, 14-16"),
+        ("Sat 00:00-24:00; Sun 20-0", "Sat 0-24; Sun 20-24"),
+    ],
+)
+def test_ordinary_week_is_read_without_a_warning(text: str, plain_text: str) -> None:
+    assert_week(text, plain_text)
+
+
+@pytest.mark.parametrize(
+    ("text", "plain_text", "warning"),
+    [
+        ("Sat 00:00-00:00", "Sat 0-24", "'Sat 00:00-00:00' is read as the whole day"),
+        ("Sat 12am-12am", "Sat 0-24", "'Sat 12am-12am' is read as the whole day"),
+        (
+            "Mon,Tue,Wed\n9-17,9-12,13-17",
+            "Mon-Wed 9-17,9-12,13-17",
+            "Monday, Tuesday, Wednesday each get 09:00-17:00, 09:00-12:00, 13:00-17:00",
+        ),
+        ("weekends off; Sat 10-12", "Sat 10-12", "A day off that also has hours keeps them: Saturday"),
+        ("Tue: none", "", "The text has only days off, so the user is never available"),
+    ],
+)
+def test_week_that_may_mean_something_else_gets_a_warning(text: str, plain_text: str, warning: str) -> None:
+    assert_week(text, plain_text, warning)
+
+
+@pytest.mark.parametrize("text", ["Mon off", "9-12; Mon", "9-12, Mon:"])
+def test_times_of_a_date_cannot_have_a_day_off(text: str) -> None:
+    with pytest.raises(ValueError, match="leave out the days of the week"):
+        parse_times(text)

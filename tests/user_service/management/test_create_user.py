@@ -35,11 +35,14 @@ def test_defaults_and_json_are_those_of_the_endpoint(client: APIClient) -> None:
     assert not users.get(BOB).has_week
 
 
-def test_guess_is_reported_on_standard_error() -> None:
-    created = call("create_user", BOB, "Bob", "--availability", "Mon 5-10")
+@pytest.mark.parametrize(
+    ("text", "warning"), [("Mon 5-10", "is read as 05:00-10:00"), ("Mon: 9-17; Tue: ; Wed: 10-14", "day off: Tuesday")]
+)
+def test_guess_is_reported_on_standard_error(text: str, warning: str) -> None:
+    created = call("create_user", BOB, "Bob", "--availability", text)
 
     assert (created.code, created.out) == (0, f"created {BOB}\n")
-    assert "is read as 05:00-10:00" in created.err
+    assert warning in created.err
 
 
 @pytest.mark.parametrize(

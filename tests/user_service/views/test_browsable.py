@@ -202,8 +202,8 @@ def test_form_shows_how_the_availability_was_read(client: APIClient) -> None:
 
     for page in (submit(client.put, ANN_WEEK, intervals=text), submit(client.post, "/users", **EVE, availability=text)):
         assert page.status_code in (200, 201)
-        assert html.escape("'mon-fri 5-10' is read as 05:00-10:00. For the afternoon, add pm.") in page.text
-        assert html.escape("'fri 6-8' replaces the earlier hours of Friday.") in page.text
+        assert html.escape("'Mon-Fri 5-10' is read as 05:00-10:00. For the afternoon, add pm.") in page.text
+        assert html.escape("'Fri 6-8' replaces the earlier hours of Friday.") in page.text
     assert client.get(ANN_WEEK).json()["intervals"][-1] == {"day": "friday", "start": "06:00", "end": "08:00"}
     assert "Warning:" not in submit(client.put, ANN_WEEK, intervals="Mon-Fri 9-17").text
 
@@ -333,3 +333,11 @@ def test_first_empty_week_is_stored_whatever_the_client_accepts(
     client.put(f"/users/{email}/availability", {"intervals": []}, "json", headers={"Accept": accept})
 
     assert not client.post("/users/availability/query", {"emails": [email]}, format="json").json().get("unset")
+
+
+def test_form_reports_a_blank_day(client: APIClient) -> None:
+    text = "Monday 9-17\r\nTuesday\r\nWednesday 10-14"
+
+    for page in (submit(client.put, ANN_WEEK, intervals=text), submit(client.post, "/users", **EVE, availability=text)):
+        assert "is read as a day off: Tuesday." in page.text
+    assert [interval["day"] for interval in client.get(ANN_WEEK).json()["intervals"]] == ["monday", "wednesday"]

@@ -394,7 +394,7 @@ def test_early_shift_is_imported_with_a_warning(import_lines, client):
     result = import_lines("Name,Email,Intervals", "Bob,bob@example.org,Mon 5:30-11:30")
 
     assert result.code == 0
-    assert "line 2: warning: 'mon 5:30-11:30' is read as 05:30-11:30." in result.err
+    assert "line 2: warning: 'Mon 5:30-11:30' is read as 05:30-11:30." in result.err
     assert get_intervals(client, "bob@example.org") == [{"day": "monday", "start": "05:30", "end": "11:30"}]
 
 
@@ -474,3 +474,20 @@ def test_columns_and_first_users_are_shown_again_when_a_section_has_other_column
         "Columns left out: Joined.",
         "Read from line 9: Bob Baker <bob@example.org>",
     ]
+
+
+@pytest.mark.parametrize("cell", ["Mon: 9-17; Tue: ; Wed: 10-14", "- Mon 9-17\n- Tue\n- Wed 10-14"])
+def test_blank_day_is_imported_as_a_day_off(import_lines, client, cell):
+    result = import_lines("Name,Email,Availability", f'Bob,bob@example.org,"{cell}"')
+
+    assert "line 2: warning: A day without times is read as a day off: Tuesday." in result.err
+    assert [interval["day"] for interval in get_intervals(client, "bob@example.org")] == ["monday", "wednesday"]
+
+
+def test_remark_about_days_off_does_not_erase_a_week(import_lines, client):
+    import_lines("Name,Email,Availability", "Bob,bob@example.org,Mon 9-17")
+
+    result = import_lines("Name,Email,Availability", "Bob,bob@example.org,Fridays off", "Cyd,cyd@example.org,Mon 9-17")
+
+    assert "line 2: warning: The availability is not imported." in result.err
+    assert len(get_intervals(client, "bob@example.org")) == 1

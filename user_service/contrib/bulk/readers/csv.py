@@ -117,11 +117,17 @@ def _parse_row(layout: Layout, cells: list[str], *, skips_availability: bool = F
                 "If that is wrong, write an IANA name, such as America/Phoenix."
             )
     if intervals := data.pop("intervals", "" if skips_availability else availability):
-        try:
-            data["availability"] = {"intervals": parse_ranges(intervals, warn=warnings.append)}
-        except ValueError as exc:
-            raise ValidationError({"intervals": [f"{exc} Use a format such as: {INTERVALS_EXAMPLE}"]}) from None
+        data["availability"] = {"intervals": _parse_intervals(intervals, warnings)}
+        if availability and not data["availability"]["intervals"]:  # a remark such as "Fridays off" is not a week
+            raise ValidationError({"intervals": [f"{availability!r} has no times."]})
     return ParsedRow(data, emails[1:], warnings)
+
+
+def _parse_intervals(text: str, warnings: list[str]) -> list[dict[str, str]]:
+    try:
+        return parse_ranges(text, warn=warnings.append)
+    except ValueError as exc:
+        raise ValidationError({"intervals": [f"{exc} Use a format such as: {INTERVALS_EXAMPLE}"]}) from None
 
 
 @lru_cache(maxsize=1024)  # a file has few time zones, in every row

@@ -1,0 +1,134 @@
+"""Decide which days of a typed week share their times, and which are days off. `timeparse` supplies the parts."""
+
+from collections.abc import Collection, Iterator, Sequence
+from typing import NamedTuple
+
+from common.domain.week import DAYS
+
+
+class Range(NamedTuple):
+    """A parsed range.
+
+    Attributes:
+        text: The range as it was typed.
+        start: The start, as HH:MM.
+        end: The end, as HH:MM.
+        is_explicit: Whether the half of the day is clear, from am or pm, a leading zero, or `has_24_hour_time`.
+        has_24_hour_time: Whether the end was typed as 13:00 or later, or as midnight on a 24-hour clock.
+        has_equal_times: Whether it was typed as 00:00-00:00, which some products write for a day off.
+    """
+
+    text: str
+    start: str
+    end: str
+    is_explicit: bool
+    has_24_hour_time: bool
+    has_equal_times: bool
+
+    @property
+    def minutes(self) -> int:
+        """A bitmask with one bit for each minute of the day."""
+        start, end = (int(time[:2]) * 60 + int(time[3:]) for time in (self.start, self.end))
+        return (1 << end) - (1 << start)
+
+
+class Group(NamedTuple):
+    """A list of days, such as "Mon, Wed", and the ranges that follow it."""
+
+    days: list[str]
+    ranges: list[Range]
+
+
+class Part(NamedTuple):
+    """The text between two separators: days, times, or both.
+
+    Attributes:
+        separator: The separators before the part, without spaces.
+        is_label: Whether a colon or a dash follows the days, so that no further day can join them.
+        is_off: Whether it has a word such as "off" in place of a range.
+    """
+
+    text: str
+    separator: str
+    days: list[str]
+    range: Range | None
+    is_label: bool
+    is_off: bool
+
+    @property
+    def has_times(self) -> bool:
+        return self.is_off or self.range is not None
+
+    @property
+    def starts_line(self) -> bool:
+        return "\n" in self.separator
+
+    @property
+    def starts_sentence(self) -> bool:
+        return self.starts_line or ";" in self.separator
+
+
+Entry = list[Part]  # consecutive days, and the times that follow them, if any
+
+
+def build_groups(entries: Sequence[Entry]) -> tuple[list[Group], list[str]]:
+    """Return the days that have hours, and a warning for each guess."""
+    if sum(map(_has_times_beside_days, entries)) > 1:  # the lines stand alone, unlike in a column of days
+        entries = [piece for entry in entries for piece in _split_off_blank_lines(entry)]
+    days_off = {day for entry in entries if not entry[-1].range for day in _list_days(entry)}
+    blank_days = {day for entry in entries if not entry[-1].has_times for day in _list_days(entry)}
+    groups: list[Group] = []
+    warnings: list[str] = []
+    for entry in entries:
+        if ranges := [part.range for part in entry if part.range]:
+            days = _list_days(entry)
+            # The more specific entry wins, in "Mon-Fri 9-17; Wed off" as in "weekends off; Sat 10-12".
+            groups.append(Group([day for day in days if day not in days_off] or days, ranges))
+            warnings.extend(_find_guesses(entry, groups[-1]))
+    free_days = {day for group in groups for day in group.days}
+    if guessed_days := blank_days - free_days:
+        warnings.append(f"A day without times is read as a day off: {_format_days(guessed_days)}.")
+    if conflicting_days := days_off & free_days:
+        warnings.append(f"A day off that also has hours keeps them: {_format_days(conflicting_days)}.")
+    if days_off and not free_days:
+        warnings.append("The text has only days off, so the user is never available.")
+    return groups, warnings
+
+
+def _has_times_beside_days(entry: Entry) -> bool:
+    first = next((part for part in entry if part.has_times), None)
+    return first is not None and (bool(first.days) or not first.starts_line)
+
+
+def _split_off_blank_lines(entry: Entry) -> list[Entry]:
+    """Separate the lines that have only days from the line with days and times. A comma or "and" continues a line."""
+    breaks = [
+        index
+        for index, part in enumerate(entry)
+        if index and part.days and part.starts_line and not part.separator.strip(";\n")
+    ]
+    if breaks and _has_times_beside_days(entry):
+        return [entry[: breaks[-1]], entry[breaks[-1] :]]
+    return [entry]
+
+
+def _find_guesses(entry: Entry, group: Group) -> Iterator[str]:
+    first, *others = (part for part in entry if part.days)
+    # In "Mon 9-17, Tue, Wed 10-14", a comma separates both the entries and the days.
+    may_have_blank_day = any(part.starts_sentence or part.separator == first.separator for part in others)
+    may_be_table = bool(others) and len(group.ranges) > 1 and not _has_times_beside_days(entry)
+    if len(group.days) > 1 and (may_have_blank_day or may_be_table):
+        hours = ", ".join(f"{time_range.start}-{time_range.end}" for time_range in group.ranges)
+        yield f"{_format_days(group.days)} each get {hours}. If they differ, write the times or 'off' after each day."
+    for time_range in group.ranges:
+        if time_range.has_equal_times:
+            yield f"{time_range.text!r} is read as the whole day. For a day off, write 'off' in place of the times."
+
+
+def _list_days(entry: Entry) -> list[str]:
+    """Without duplicates, the parsed week grows only in proportion to the text."""
+    return list(dict.fromkeys(day for part in entry for day in part.days))
+
+
+def _format_days(days: Collection[str]) -> str:
+    return ", ".join(day.title() for day in DAYS if day in days)
