@@ -5,6 +5,7 @@ from typing import NamedTuple
 from urllib.parse import SplitResult, parse_qs, unquote, urlsplit
 
 STANDALONE, SENTINEL, CLUSTER = "", "sentinel", "cluster"
+_COMPOSE_PASSWORD = "development"  # noqa: S105  the public default in compose/compose.yaml
 _DEFAULT_PORTS = {STANDALONE: 6379, SENTINEL: 26379, CLUSTER: 6379}
 _SCHEME_PATTERN = re.compile(r"(rediss?)(?:\+(sentinel|cluster))?|unix", re.ASCII)
 _HOST_PATTERN = re.compile(r"(?:[\w.-]+|\[[0-9A-Fa-f:.%]+\])(?::\d+)?", re.ASCII)
@@ -47,6 +48,17 @@ class RedisURL(NamedTuple):
     def format_address(self) -> str:
         """Return the hosts or the socket path, without credentials, for use in messages."""
         return ", ".join(f"{host}:{port}" for host, port in self.hosts) or self.path
+
+    def with_password(self, password: str) -> "RedisURL":
+        """Apply REDIS_PASSWORD, unless it is empty, or the URL of a standalone server has its own password.
+
+        Compose's default does not count as one, because Compose cannot leave it out of the URL if the variable is set.
+        """
+        has_own_password = self.password not in ("", _COMPOSE_PASSWORD)
+        if not password or (self.kind == STANDALONE and has_own_password):
+            return self
+        url = self.url.replace(f":{_COMPOSE_PASSWORD}@", "@")  # redis-py prefers a password in the URL
+        return self._replace(url=url, password=password)
 
 
 def parse_redis_url(text: str) -> RedisURL:

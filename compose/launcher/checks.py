@@ -9,7 +9,7 @@ from contextlib import ExitStack, suppress
 import redis
 from redis.connection import parse_url
 
-from common.redis_url import STANDALONE, InvalidRedisURLError, parse_redis_url
+from common.redis_url import STANDALONE, InvalidRedisURLError, RedisURL, parse_redis_url
 from compose.launcher.config import HOST, REDIS, env_name
 
 CONNECT_TIMEOUT_SECONDS = 3
@@ -51,9 +51,9 @@ def find_free_port(preferred: Sequence[int]) -> int:
 def check_redis(url: str, password: str) -> None:
     """Check that the Redis at `url` is reachable. Messages omit the URL, because it may contain a password."""
     try:
-        address = parse_redis_url(url)
+        address = parse_redis_url(url).with_password(password)
         if address.kind == STANDALONE:
-            _ping(url, password)
+            _ping(address)
         elif not any(_is_reachable(host) for host in address.hosts):
             sys.exit(f"REDIS_URL: none of {address.format_address()} can be reached.")
     except InvalidRedisURLError as exc:
@@ -64,11 +64,10 @@ def check_redis(url: str, password: str) -> None:
         sys.exit(f"REDIS_URL: the Redis at {address.format_address()} cannot be used: {exc}")
 
 
-def _ping(url: str, password: str) -> None:
-    options = parse_url(url)
+def _ping(address: RedisURL) -> None:
+    options = parse_url(address.url)
     options.update(socket_timeout=CONNECT_TIMEOUT_SECONDS, socket_connect_timeout=CONNECT_TIMEOUT_SECONDS)
-    if password:  # it overrides the password in the URL, as in user-service
-        options["password"] = password
+    options.setdefault("password", address.password or None)
     redis.Redis(connection_pool=redis.ConnectionPool(**options)).ping()
 
 

@@ -20,7 +20,7 @@ SENTINEL_TIMEOUT_FRACTION = 0.25
 _NO_MAINTENANCE_NOTIFICATIONS = {"maint_notifications_config": MaintNotificationsConfig(enabled=False)}
 
 
-def build_cache_config(address: RedisURL, *, password: str, sentinel_password: str, seconds: float) -> dict[str, Any]:
+def build_cache_config(address: RedisURL, *, sentinel_password: str, seconds: float) -> dict[str, Any]:
     """Return an entry for Django's CACHES, with `seconds` as the timeout of every connection.
 
     Raises:
@@ -35,7 +35,7 @@ def build_cache_config(address: RedisURL, *, password: str, sentinel_password: s
     }
     options: dict[str, Any] = {
         "USERNAME": address.username,
-        "PASSWORD": password,
+        "PASSWORD": address.password,
         # The default, pickle, would run any code that is stored in Redis.
         "SERIALIZER": "django_redis.serializers.json.JSONSerializer",
         "CONNECTION_POOL_KWARGS": pool_kwargs,
@@ -57,7 +57,7 @@ def build_cache_config(address: RedisURL, *, password: str, sentinel_password: s
         options["CONNECTION"] = {
             **connection_kwargs,
             "username": address.username or None,
-            "password": password or None,
+            "password": address.password or None,
         }
     elif address.kind == SENTINEL:
         location = f"redis://{address.service}/{address.database}?{query}#{address.format_address()}"

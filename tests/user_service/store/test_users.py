@@ -159,7 +159,7 @@ def test_invalid_option_in_the_address_is_reported_in_one_line(scheme: str, quer
 
 def open_redis(url: str, seconds: float = 4.0) -> None:
     address = parse_redis_url(url)
-    cache = build_cache_config(address, password=address.password, sentinel_password="", seconds=seconds)
+    cache = build_cache_config(address, sentinel_password="", seconds=seconds)
     connection.add_connection("another", cache)
 
 

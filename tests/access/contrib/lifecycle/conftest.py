@@ -42,7 +42,7 @@ def primaries(request: pytest.FixtureRequest, settings: Any) -> Iterator[Primari
             cluster = request.getfixturevalue("cluster")
             clients = [node.client() for node in cluster.nodes]
             settings.REDIS = parse_redis_url(cluster.url)
-            config = build_cache_config(settings.REDIS, password="", sentinel_password="", seconds=30)
+            config = build_cache_config(settings.REDIS, sentinel_password="", seconds=30)
             for alias in (connection.DEFAULT_ALIAS, connection.HEALTH_ALIAS):
                 connection.add_connection(alias, config)
                 stack.callback(connection.add_connection, alias, settings.CACHES[alias])
