@@ -7,6 +7,7 @@ from typing import Any
 from django.utils.translation import to_language
 
 from common import __version__, env, log, staticfiles
+from common.api.limits import MAX_CALENDAR_BYTES
 from common.optional_apps import is_enabled
 
 # In production, a service refuses to start with development settings (see checks.py).
@@ -97,6 +98,8 @@ LOG_LEVEL = env.choice("LOG_LEVEL", "INFO", choices=("DEBUG", "INFO", "WARNING",
 LOG_FORMAT = env.choice("LOG_FORMAT", log.TEXT, choices=(log.TEXT, log.JSON))
 # The whole body of a request must arrive within this time.
 BODY_SECONDS = env.seconds("BODY_SECONDS", 30.0)
+# Containers have no writable folder for uploads. BodyReader limits the memory of all bodies together.
+FILE_UPLOAD_MAX_MEMORY_SIZE = MAX_CALENDAR_BYTES
 # Addresses of the services as browsers see them. Pages omit links to a service without one.
 PUBLIC_URLS = {
     name: env.url(f"{name.replace('-', '_').upper()}_PUBLIC_URL")

@@ -191,6 +191,16 @@ def test_events_marked_as_free_can_count_as_busy(visitor: Client, client: APICli
     assert fetch_calendar(client, "Counted")["transparent"] == "busy"
 
 
+def test_large_upload_needs_no_writable_folder(visitor: Client, client: APIClient) -> None:
+    upload = file(BUSY, f"X-PADDING:{'x' * (MAX_CALENDAR_BYTES - 2000)}\r\n")
+
+    with override_settings(FILE_UPLOAD_TEMP_DIR="/dev/null"):
+        response = submit(visitor, add="upload", name="Large", file=upload)
+
+    assert response.status_code == HTTPStatus.FOUND
+    assert fetch_calendar(client, "Large")["kind"] == "upload"
+
+
 def test_invalid_upload_cannot_be_synced_again(visitor: Client) -> None:
     submit(visitor, add="upload", name="Old", file=SimpleUploadedFile("my.ics", b"BEGIN:VCALENDAR\r\nDTSTART\r\n"))
     sync_due()
