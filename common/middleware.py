@@ -61,7 +61,9 @@ class StaticVersionMiddleware:
 # A client can send any word as the method. A time series for each would exhaust the memory.
 _KNOWN_METHODS = {"GET", "HEAD", "POST", "PUT", "PATCH", "DELETE", "OPTIONS"}
 # These are polled every few seconds, so they are logged at DEBUG unless they fail.
-_HEALTH_ROUTES = ("/health", "/health/live")
+_HEALTH_ROUTES = {
+    f"/{prefix}{path}" for prefix in settings.PATH_PREFIXES.values() for path in ("health", "health/live")
+}
 _ACCESS_LOG_FORMAT = (
     "%(method)s %(route)s %(status)d %(milliseconds).1fms, of which %(downstream_milliseconds).1fms downstream"
 )
@@ -173,7 +175,7 @@ class CommonMiddleware(common.CommonMiddleware):
 
 
 MAX_REQUEST_LINE_BYTES = 64 * 1024
-MONITORING_PATHS = {"/health", "/health/live", "/metrics"}  # these must also work under overload
+MONITORING_PATHS = {*_HEALTH_ROUTES, "/metrics"}  # these must also work under overload
 SMALL_BODY_BYTES = 16 * 1024
 SMALL_RESPONSE_BYTES = 64 * 1024
 MAX_RESPONSE_BYTES_IN_FLIGHT = 64 * 1024 * 1024

@@ -105,6 +105,9 @@ PUBLIC_URLS = {
     name: env.url(f"{name.replace('-', '_').upper()}_PUBLIC_URL")
     for name in ("user-service", "availability-service", "suggestion-service")
 }
+# On a shared host name, /docs, /schema, /manual and /health are those of user-service. So the other services also have
+# them under the prefix by which the gateway recognizes their requests.
+PATH_PREFIXES = {"user-service": "", "availability-service": "availability/", "suggestion-service": "suggestions/"}
 # The service and the path of each page that the navigation links to, by name. Optional apps add them.
 PAGES: dict[str, tuple[str, str]] = {}
 # The domain of the session cookie. By default, a session is valid on one host name, on all its ports.

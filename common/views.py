@@ -10,7 +10,7 @@ from django.conf import settings
 from django.core.exceptions import DisallowedHost
 from django.http import HttpRequest, HttpResponse, HttpResponseRedirect
 from django.http.response import HttpResponseBase
-from django.urls import resolve
+from django.urls import resolve, reverse
 from django.utils.translation import gettext
 from django.views.decorators.csrf import csrf_exempt
 from django.views.decorators.vary import vary_on_headers
@@ -157,7 +157,7 @@ class NotFoundView(ServiceView):
 
     def initial(self, request: Request, *args: Any, **kwargs: Any) -> None:
         super().initial(request, *args, **kwargs)  # checks the credentials
-        raise NotFound("No such path. See /docs.")
+        raise NotFound(f"No such path. See {reverse('docs')}.")
 
 
 @csrf_exempt  # like the view itself, which changes nothing

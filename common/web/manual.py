@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 from urllib.parse import urlsplit
 
 from django.conf import settings
+from django.urls import reverse
 from django.utils.safestring import SafeString, mark_safe
 from rest_framework.exceptions import NotFound
 
@@ -20,7 +21,6 @@ from common.web.views import PageView
 if TYPE_CHECKING:
     from markdown_it.token import Token
 
-MANUAL_PATH = "/manual"
 _PROJECT_ROOT = Path(__file__).parents[2]
 _README = "README.md"
 _NON_ANCHOR_CHARACTERS = re.compile(r"[^\w\- ]")  # as on GitHub
@@ -52,8 +52,8 @@ class ManualView(PageView):
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:
         other_manuals = {
-            service: f"{url}{MANUAL_PATH}"
-            for service in settings.PUBLIC_URLS
+            service: f"{url}/{prefix}manual"
+            for service, prefix in settings.PATH_PREFIXES.items()
             if service != settings.SERVICE_NAME and (url := get_public_url(self.request, service))
         }
         if not kwargs.get("folder"):
@@ -68,7 +68,7 @@ class ManualView(PageView):
 def _build_contents(other_manuals: dict[str, str]) -> dict[Group, list[_Link]]:
     contents: dict[Group, list[_Link]] = {group: [] for group in Group}
     for folder, title in get_readme_titles().items():
-        contents[_get_group(folder)].append(_Link(f"{MANUAL_PATH}/{folder}", title))
+        contents[_get_group(folder)].append(_Link(reverse("manual-page", args=[folder]), title))
     contents[Group.CORE] += [_Link(url, f"Manual of {service}") for service, url in other_manuals.items()]
     return {group: links for group, links in contents.items() if links}
 
@@ -141,7 +141,7 @@ def _resolve_link(href: str, folder: str, other_manuals: dict[str, str]) -> str:
     path, separator, anchor = href.partition("#")
     target = posixpath.normpath(posixpath.join(folder, path)).removesuffix(f"/{_README}")
     service = target.partition("/")[0].replace("_", "-")
-    manual_url = MANUAL_PATH if target in get_readme_titles() else other_manuals.get(service)
+    manual_url = reverse("manual") if target in get_readme_titles() else other_manuals.get(service)
     if not manual_url or not is_folder_enabled(target):
         return ""
     return f"{manual_url}/{target}{separator}{anchor}"

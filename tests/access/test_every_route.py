@@ -14,8 +14,12 @@ from tests.support.servers import Service
 
 SECRET_PATH = "/users/ann@example.org/bookings/secret"  # a secret URL
 PUBLIC_PATHS = {
-    *("/", "/health", "/health/live", "/metrics", "/docs", "/schema", "/start"),
-    *("/manual", "/manual/common"),
+    *("/", "/metrics", "/start"),
+    *(
+        prefix + path
+        for prefix in ("", "/availability", "/suggestions")
+        for path in ("/health", "/health/live", "/docs", "/schema", "/manual", "/manual/common")
+    ),
     *("/login", "/login/callback", "/login/provider"),
     SECRET_PATH,
 }

@@ -10,7 +10,7 @@ from urllib.parse import urljoin, urlsplit
 import pytest
 import requests
 
-from compose.launcher.config import env_name
+from compose.launcher.config import env_name, package_name
 from tests.support.commands import run
 from tests.support.gateway import Gateway
 from tests.support.pages import BROWSER, FormReader, find_loaded_urls
@@ -52,7 +52,8 @@ def paths_of(service: str) -> set[str]:
 
 @pytest.mark.parametrize("service", SERVICES)
 def test_each_path_leads_to_its_service(gateway: Gateway, service: str) -> None:
-    own = paths_of(service) | {f"/static/{service.replace('-', '_')}/style.css"}
+    package = package_name(service)
+    own = paths_of(service) | {f"/static/{package}/style.css", f"/manual/{package}"}
     if service != SERVICES[0]:
         own -= paths_of(SERVICES[0])  # those that all services have, such as /health and /login
 

@@ -70,4 +70,22 @@ def test_manual_and_browsable_api_link_to_each_other(system: System, path: str) 
     for url in (system.users, system.availability, system.suggestions):
         [link] = re.findall(r'<a href="([^"]+)">Browsable API</a>', requests.get(url + path, timeout=30).text)
 
-        assert '<a href="/manual">Manual</a>' in requests.get(url + link, timeout=30).text
+        assert '/manual">Manual</a>' in requests.get(url + link, timeout=30).text
+
+
+@pytest.mark.parametrize(
+    ("service", "prefix"),
+    [("user-service", ""), ("availability-service", "/availability"), ("suggestion-service", "/suggestions")],
+)
+def test_pages_link_to_paths_that_no_other_service_has(system: System, service: str, prefix: str) -> None:
+    def fetch(path: str) -> requests.Response:
+        return requests.get(f"{system.urls[service]}{prefix}{path}", timeout=30)
+
+    pages = "".join(fetch(path).text for path in ("/health?format=api", "/manual", "/manual/common", "/docs"))
+    links = set(re.findall(r'href="(/\w+)?/(docs|schema|manual|health)\b', pages))
+
+    assert links == {(prefix, name) for name in ("docs", "schema", "manual", "health")}
+    assert f'url: "{prefix}/schema"' in fetch("/docs?script=").text
+    assert fetch("/schema?format=json").json()["externalDocs"]["url"] == f"{prefix}/manual"
+    assert fetch("/health").json()["service"] == service
+    assert fetch("/metrics").status_code == (404 if prefix else 200)

@@ -161,7 +161,7 @@ def test_no_page_is_empty(day: Day) -> None:
         for path in {route.path for route in get_routes(name)} - {"/connect/google"}:
             page = visitor.get(url + path.replace(EXAMPLES["event_id"], event), allow_redirects=False, timeout=30)
             assert page.status_code < 500, f"{path}: {page.text}"
-            is_drawn = page.headers["Content-Type"].startswith("text/html") and path != "/docs"
+            is_drawn = page.headers["Content-Type"].startswith("text/html") and not path.endswith("/docs")
             if page.status_code not in {302, 405}:
                 assert re.search(r"<h1[^>]*>(\s|<\w+>)*\w" if is_drawn else r"\w", page.text), path
 
