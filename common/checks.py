@@ -12,7 +12,7 @@ from django.http.request import split_domain_port
 
 
 def check_production(**kwargs: Any) -> list[CheckMessage]:
-    """Reject unsafe settings in production."""
+    """In production, reject unsafe settings, and warn if links would not lead to the public address."""
     errors: list[CheckMessage] = []
     if not settings.PRODUCTION:
         return errors
@@ -25,6 +25,9 @@ def check_production(**kwargs: Any) -> list[CheckMessage]:
     if settings.IS_OPEN:
         hint = "Set ACCESS=token, for all three services. See user_service/access/README.md."
         errors.append(Error("Without a token, every caller can read and change all data.", hint=hint, id="common.E003"))
+    if urlsplit(settings.PUBLIC_URLS["user-service"]).hostname in (None, "localhost"):
+        hint = "Set USER_SERVICE_PUBLIC_URL to the address that browsers use, such as https://meet.example.org."
+        errors.append(CheckMessage(WARNING, "Links on pages and in emails need a public URL.", hint, id="common.W003"))
     return errors
 
 

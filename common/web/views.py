@@ -1,5 +1,6 @@
 """The base view of the HTML pages, and their error pages."""
 
+import logging
 from http import HTTPStatus
 from typing import Any, ClassVar
 from urllib.parse import urlencode
@@ -29,6 +30,8 @@ from common.api.parsers import get_body_length
 from common.middleware import CSP_SELF, set_security_headers
 from common.web.i18n import activate_english, activate_language, translate_message
 from common.web.links import LOGIN_PATH, NEXT_PARAM, get_public_origins
+
+logger = logging.getLogger(__name__)
 
 CSRF_FAILURE_MESSAGE = gettext_lazy(
     "This form is too old, or did not come from this site. Reload the page, then send it again."
@@ -140,6 +143,11 @@ def render_error_page(
 
 def csrf_failure(request: HttpRequest, reason: str = "") -> HttpResponse:
     """Render the error page for a form that failed the CSRF check. This is the `CSRF_FAILURE_VIEW`."""
+    if not request.is_secure() and request.headers.get("Origin") == f"https://{request.get_host()}":
+        logger.warning(
+            "Rejected a form, because the browser uses HTTPS, but the proxy reports HTTP. In containers, set "
+            "FORWARDED_PROTO=https. Any other proxy must send X-Forwarded-Proto, and be in FORWARDED_ALLOW_IPS."
+        )
     with activate_language(request):
         if reason == REASON_NO_CSRF_COOKIE:
             detail = gettext(

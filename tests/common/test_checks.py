@@ -87,6 +87,7 @@ def test_startup_reports_a_malformed_entry_and_fails_only_if_none_is_valid(hosts
 )
 def test_unsafe_setting_is_an_error_only_in_production(settings: Any, name: str, value: Any, error: str) -> None:
     settings.IS_OPEN, settings.REDIS_PASSWORD = False, "x" * 16
+    settings.PUBLIC_URLS = {"user-service": "https://meet.example.org"}
     setattr(settings, name, value)
     assert check_production() + check_redis_password() == []
 
@@ -114,3 +115,16 @@ def test_service_starts_and_warns_of_the_public_urls_that_have_a_path() -> None:
 
     assert "WARNING" in warning
     assert "from USER_SERVICE_PUBLIC_URL, SUGGESTION_SERVICE_PUBLIC_URL," in warning
+
+
+@pytest.mark.parametrize(
+    ("url", "warns"), [("", True), ("http://localhost:8001", True), ("https://meet.example.org", False)]
+)
+def test_missing_public_url_is_a_warning_only_in_production(settings: Any, url: str, warns: bool) -> None:
+    settings.IS_OPEN, settings.PUBLIC_URLS = False, {"user-service": url}
+    assert check_production() == []
+
+    settings.PRODUCTION = True
+    messages = [(message.is_serious(), "USER_SERVICE_PUBLIC_URL" in message.hint) for message in check_production()]
+
+    assert messages == [(False, True)] * warns

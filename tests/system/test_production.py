@@ -11,6 +11,7 @@ SAFE = {
     "REDIS_URL": "redis://redis:6379/0",
     "REDIS_PASSWORD": "a secret of its own",
     "ACCESS": "token",
+    "USER_SERVICE_PUBLIC_URL": "https://meet.example.org",
 }
 UNSAFE = {
     "DEBUG": ("true", "Set DEBUG=false."),
