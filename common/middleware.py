@@ -146,6 +146,9 @@ def _get_audit_objects(request: HttpRequest) -> list[audit.AuditObject]:
     return list(objects.values())
 
 
+_IPV4_HOST = re.compile(r"\d+(\.\d+){3}(:\d+)?")
+
+
 class CommonMiddleware(common.CommonMiddleware):
     """Django's CommonMiddleware, which checks the Host and sets Content-Length, for URLs without a trailing slash."""
 
@@ -155,6 +158,8 @@ class CommonMiddleware(common.CommonMiddleware):
             unquote(request.META.get("RAW_URI", "").partition("?")[0], errors="strict")
         except UnicodeDecodeError:  # Django would treat the invalid escapes as literal text
             raise WrappedAPIError(ParseError("The path is not UTF-8: é is %C3%A9, for example.")) from None
+        if request.path_info == "/metrics" and _IPV4_HOST.fullmatch(request.headers.get("Host", "")):
+            return None  # Prometheus uses each container's address. Unlike a name, that allows no DNS rebinding.
         if redirect := super().process_request(request):
             return redirect
         stripped_path = request.path_info.rstrip("/")

@@ -33,6 +33,7 @@ class Prometheus(Server):
         configuration["global"] = {"scrape_interval": "1s", "evaluation_interval": "1s"}
         configuration["rule_files"] = [str(FOLDER / "alerts.yml")]
         configuration["scrape_configs"][0]["static_configs"] = [{"targets": [service.url.removeprefix("http://")]}]
+        del configuration["scrape_configs"][0]["dns_sd_configs"]
         file = folder / "prometheus.yml"
         file.write_text(yaml.safe_dump(configuration))
         address = f"{HOST}:{free_port()}"
