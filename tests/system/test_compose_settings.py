@@ -32,6 +32,7 @@ def test_creating_the_settings_file_again_keeps_its_key(tmp_path: Path) -> None:
     assert re.search(r"^CALENDAR_KEYS=\S{44}$", first, re.MULTILINE)
     assert (folder / ".env").read_text() == first
     assert again.returncode != 0
+    assert (folder / ".env").stat().st_mode & 0o077 == 0
 
 
 def test_example_has_every_setting_with_its_default() -> None:
