@@ -27,7 +27,7 @@ configMapGenerator:
   - {name: gateway, envs: [gateway.env]}
 # Change these to your registry. The worker uses the image of user-service.
 images:
-  - {name: user-service, newName: registry.example.org/w2meet/user-service, newTag: "1.12"}
-  - {name: availability-service, newName: registry.example.org/w2meet/availability-service, newTag: "1.12"}
-  - {name: suggestion-service, newName: registry.example.org/w2meet/suggestion-service, newTag: "1.12"}
-  - {name: gateway, newName: registry.example.org/w2meet/gateway, newTag: "1.12"}
+  - {name: user-service, newName: registry.example.org/w2meet/user-service, newTag: "1.13"}
+  - {name: availability-service, newName: registry.example.org/w2meet/availability-service, newTag: "1.13"}
+  - {name: suggestion-service, newName: registry.example.org/w2meet/suggestion-service, newTag: "1.13"}
+  - {name: gateway, newName: registry.example.org/w2meet/gateway, newTag: "1.13"}
