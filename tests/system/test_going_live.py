@@ -128,7 +128,7 @@ def open_documentation(page: Page) -> None:
     for service, path in zip(SERVICES, ("/users", "/availability/common", "/suggestions"), strict=True):
         page.goto(SITE + path)
         page.get_by_role("link", name="Health", exact=True).click()
-        expect(page.locator(".response-info")).to_contain_text(re.compile(f'"{service}",\\s+"status": "healthy"'))
+        expect(page.locator(".response-info")).to_contain_text(re.compile(f'200 OK[^{{]+{{\\s+"service": "{service}"'))
         page.get_by_role("link", name="Manual", exact=True).click()
         page.get_by_role("link", name="API reference").click()
         expect(page.locator(".info .title")).to_contain_text(service, timeout=30_000)
