@@ -1,6 +1,7 @@
 """Decide which days of a typed week share their times, and which are days off. `timeparse` supplies the parts."""
 
 from collections.abc import Collection, Iterator, Sequence
+from itertools import pairwise
 from typing import NamedTuple
 
 from common.domain.week import DAYS
@@ -44,7 +45,7 @@ class Part(NamedTuple):
 
     Attributes:
         separator: The separators before the part, without spaces.
-        is_label: Whether a colon or a dash follows the days, so that no further day can join them.
+        is_label: Whether a colon or a dash follows the days, which ends a list of days.
         is_off: Whether it has a word such as "off" in place of a range.
     """
 
@@ -73,17 +74,19 @@ Entry = list[Part]  # consecutive days, and the times that follow them, if any
 
 def build_groups(entries: Sequence[Entry]) -> tuple[list[Group], list[str]]:
     """Return the days that have hours, and a warning for each guess."""
-    if sum(map(_has_times_beside_days, entries)) > 1:  # the lines stand alone, unlike in a column of days
+    if _is_timetable(entries):
         entries = [piece for entry in entries for piece in _split_off_blank_lines(entry)]
-    days_off = {day for entry in entries if not entry[-1].range for day in _list_days(entry)}
+    spans_off = {frozenset(part.days) for entry in entries if not entry[-1].range for part in entry}
+    days_off = {day for span in spans_off for day in span}
     blank_days = {day for entry in entries if not entry[-1].has_times for day in _list_days(entry)}
     groups: list[Group] = []
     warnings: list[str] = []
     for entry in entries:
         if ranges := [part.range for part in entry if part.range]:
             days = _list_days(entry)
-            # The more specific entry wins, in "Mon-Fri 9-17; Wed off" as in "weekends off; Sat 10-12".
-            groups.append(Group([day for day in days if day not in days_off] or days, ranges))
+            # Wednesday is an exception in "Mon-Fri 9-17; Wed off", but Sunday is none in "Sun-Thu 9-17; weekends off".
+            exceptions = {day for span in spans_off if span < set(days) for day in span}
+            groups.append(Group([day for day in days if day not in exceptions], ranges))
             warnings.extend(_find_guesses(entry, groups[-1]))
     free_days = {day for group in groups for day in group.days}
     if guessed_days := blank_days - free_days:
@@ -95,17 +98,25 @@ def build_groups(entries: Sequence[Entry]) -> tuple[list[Group], list[str]]:
     return groups, warnings
 
 
+def _is_timetable(entries: Sequence[Entry]) -> bool:
+    """Return whether the text goes through the week in order, with lines that stand alone."""
+    indexes = [DAYS.index(day) for entry in entries for day in _list_days(entry)]
+    offsets = [(index - indexes[0]) % len(DAYS) for index in indexes]
+    whole_lines = sum(_has_times_beside_days(entry) or not entry[-1].has_times for entry in entries)
+    return whole_lines > 1 and offsets == sorted(offsets)
+
+
 def _has_times_beside_days(entry: Entry) -> bool:
     first = next((part for part in entry if part.has_times), None)
     return first is not None and (bool(first.days) or not first.starts_line)
 
 
 def _split_off_blank_lines(entry: Entry) -> list[Entry]:
-    """Separate the lines that have only days from the line with days and times. A comma or "and" continues a line."""
+    """Separate the lines with only days from the line with days and times. A comma, a dash or "and" joins them."""
     breaks = [
         index
-        for index, part in enumerate(entry)
-        if index and part.days and part.starts_line and not part.separator.strip(";\n")
+        for index, (previous, part) in enumerate(pairwise(entry), start=1)
+        if part.days and part.starts_line and not part.separator.strip(";\n") and not previous.is_label
     ]
     if breaks and _has_times_beside_days(entry):
         return [entry[: breaks[-1]], entry[breaks[-1] :]]
@@ -117,7 +128,8 @@ def _find_guesses(entry: Entry, group: Group) -> Iterator[str]:
     # In "Mon 9-17, Tue, Wed 10-14", a comma separates both the entries and the days.
     may_have_blank_day = any(part.starts_sentence or part.separator == first.separator for part in others)
     may_be_table = bool(others) and len(group.ranges) > 1 and not _has_times_beside_days(entry)
-    if len(group.days) > 1 and (may_have_blank_day or may_be_table):
+    has_blank_cell = any(part.separator.endswith((",,", "\n,")) for part in entry[1:])
+    if len(group.days) > 1 and (may_have_blank_day or may_be_table or has_blank_cell):
         hours = ", ".join(f"{time_range.start}-{time_range.end}" for time_range in group.ranges)
         yield f"{_format_days(group.days)} each get {hours}. If they differ, write the times or 'off' after each day."
     for time_range in group.ranges:

@@ -32,6 +32,8 @@ _BULLET = re.compile(
     re.IGNORECASE,
 )
 _HYPHEN_BEFORE_DAY = re.compile(rf"^ *{_HYPHEN_PATTERN}(?= *[a-z])", re.IGNORECASE | re.MULTILINE)
+_HYPHEN_LIST = re.compile(rf"(?:^|(?:[\d:]|[ap]m) *\n\s*){_HYPHEN_PATTERN} *[a-z]", re.IGNORECASE)
+_OPEN_DAY_RANGE = re.compile(rf"{_DAY_PATTERN} *{_HYPHEN_PATTERN}", re.IGNORECASE)
 _SEPARATOR = re.compile(r"([,;&\n]|/(?= *[a-z]{2})|\b(?:and|und|et|y|from|von|de)\b)", re.IGNORECASE)
 _UNICODE_SPACE = re.compile(r"[^\S\n]+")  # includes the no-break spaces that browsers and spreadsheets put before "AM"
 # Without am or pm, a range that starts before the first of these times and ends before the second, such as 1-5 or 5-9,
@@ -108,7 +110,9 @@ def _parse_entries(text: str) -> list[Entry]:
     entries: list[Entry] = []
     previous = None
     for part in _parse_parts(text):
-        if part.days:
+        if previous and (days := _find_wrapped_days(previous, part)):
+            entries[-1][-1] = previous._replace(days=days)
+        elif part.days:
             if previous is None or previous.has_times or previous.is_label:  # otherwise a list of days continues
                 entries.append([])
         elif previous is None or previous.is_off or (part.is_off and previous.range):
@@ -120,6 +124,18 @@ def _parse_entries(text: str) -> list[Entry]:
         if not stands_alone or not any(entry[-1].has_times for entry in entries):
             raise ValueError(f"{previous.text!r} has no times.")
     return entries
+
+
+def _find_wrapped_days(previous: Part, part: Part) -> list[str]:
+    """Return the days of "Mon -" above "Fri 9-17". Above Tuesday, it is a blank day instead."""
+    if (
+        not (_OPEN_DAY_RANGE.fullmatch(previous.text) and part.starts_line and part.days)
+        or part.is_label
+        or part.is_off
+    ):
+        return []
+    days = _expand_days(previous.days[-1], part.days[0])
+    return days if len(days) > 2 else []
 
 
 def _find_first_groups(groups: Sequence[Group], warn: Callable[[str], None] | None) -> dict[str, int]:
@@ -156,7 +172,7 @@ def _split(text: str) -> Iterator[tuple[str, str]]:
     """Yield the separators before each part, and the part as it was typed, without its bullet."""
     lines = _UNICODE_SPACE.sub(" ", text).split("\n")
     text = "\n".join(_BULLET.sub("", line) for line in lines).strip()
-    if _HYPHEN_BEFORE_DAY.match(text):  # outside a list, "- Fri" continues the line before it
+    if _HYPHEN_LIST.search(text):  # outside a list, "- Fri" continues the line before it
         text = _HYPHEN_BEFORE_DAY.sub("", text)
     text = _DASH.sub(lambda dash: dash[0].replace("\n", " "), text)
     pieces = ["", *_SEPARATOR.split(text)]
