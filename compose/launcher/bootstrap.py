@@ -56,7 +56,7 @@ def main(name: str) -> None:
         VENV.mkdir(exist_ok=True)
         MARKER.touch()  # first, so that an interruption leaves nothing without it
     elif not is_venv_usable():
-        sys.exit(f".venv has no working {SUPPORTED_TEXT}, and make did not create it: move it away, and try again.")
+        sys.exit(f".venv has no working {SUPPORTED_TEXT}, and may hold your own work: move it away, and try again.")
     with MUTEX.open("a") as mutex:
         fcntl.flock(mutex, fcntl.LOCK_EX)  # `make run` and `make test` may start at the same time
         if is_venv_ours() and not is_venv_usable(requested):
@@ -91,7 +91,7 @@ def get_requested_python() -> "Python | None":
         print(f"Ignoring PYTHON, which {rule}.", file=sys.stderr)
         return None
     if not is_venv_ours() and not is_venv_usable(python) and is_venv_usable():
-        print("Ignoring PYTHON, because make did not create .venv: move it away to get a new one.", file=sys.stderr)
+        print("Ignoring PYTHON, because .venv may hold your own work: move it away to get a new one.", file=sys.stderr)
         return None
     return python
 

@@ -262,7 +262,7 @@ def test_folder_that_venv_links_to_is_not_emptied(machine):
 
     [error] = machine.make("run", succeeds=False)
 
-    assert "make did not create it" in error
+    assert "may hold your own work" in error
     assert (machine.bin / "make").exists()
 
 
@@ -329,7 +329,7 @@ def assert_broken_venv_is_kept(machine):
 
     [error] = machine.make(".venv/run", succeeds=False)
 
-    assert "make did not create it" in error
+    assert "may hold your own work" in error
     assert set(machine.venv.rglob("*")) == files
 
 
