@@ -33,7 +33,9 @@ _BULLET = re.compile(
 )
 _HYPHEN_BEFORE_DAY = re.compile(rf"^ *{_HYPHEN_PATTERN}(?= *[a-z])", re.IGNORECASE | re.MULTILINE)
 _HYPHEN_LIST = re.compile(rf"(?:^|(?:[\d:]|[ap]m) *\n\s*){_HYPHEN_PATTERN} *[a-z]", re.IGNORECASE)
-_OPEN_DAY_RANGE = re.compile(rf"{_DAY_PATTERN} *{_HYPHEN_PATTERN}", re.IGNORECASE)
+_WRAPPED_DAYS = re.compile(
+    rf"{_DAY_PATTERN} *{_HYPHEN_PATTERN}\n{_DAY_PATTERN}(?![. ]*{_HYPHEN_PATTERN})", re.IGNORECASE
+)
 _SEPARATOR = re.compile(r"([,;&\n]|/(?= *[a-z]{2})|\b(?:and|und|et|y|from|von|de)\b)", re.IGNORECASE)
 _UNICODE_SPACE = re.compile(r"[^\S\n]+")  # includes the no-break spaces that browsers and spreadsheets put before "AM"
 # Without am or pm, a range that starts before the first of these times and ends before the second, such as 1-5 or 5-9,
@@ -110,7 +112,7 @@ def _parse_entries(text: str) -> list[Entry]:
     entries: list[Entry] = []
     previous = None
     for part in _parse_parts(text):
-        if previous and (days := _find_wrapped_days(previous, part)):
+        if previous and len(entries) == 1 and (days := _find_wrapped_days(previous, part)):
             entries[-1][-1] = previous._replace(days=days)
         elif part.days:
             if previous is None or previous.has_times or previous.is_label:  # otherwise a list of days continues
@@ -128,13 +130,10 @@ def _parse_entries(text: str) -> list[Entry]:
 
 def _find_wrapped_days(previous: Part, part: Part) -> list[str]:
     """Return the days of "Mon -" above "Fri 9-17". Above Tuesday, it is a blank day instead."""
-    if (
-        not (_OPEN_DAY_RANGE.fullmatch(previous.text) and part.starts_line and part.days)
-        or part.is_label
-        or part.is_off
-    ):
+    is_range = len(previous.days) == len(part.days) == 1 and _WRAPPED_DAYS.match(f"{previous.text}\n{part.text}")
+    if not is_range or not part.starts_line or part.is_off:
         return []
-    days = _expand_days(previous.days[-1], part.days[0])
+    days = _expand_days(previous.days[0], part.days[0])
     return days if len(days) > 2 else []
 
 
