@@ -17,10 +17,7 @@ from common.domain.timezones import compute_meeting_end, format_rfc3339, to_loca
 from user_service.contrib.events.models import Event, Series, Slot, changes
 from user_service.contrib.events.serializers.schedule import ScheduleSerializer, to_series, to_slot
 from user_service.contrib.pages.forms.schedule import parse_local_time
-from user_service.contrib.pages.local_times import (
-    to_event_until,
-    to_page_until,
-)
+from user_service.contrib.pages.local_times import to_event_until, to_page_until
 
 
 class RescheduleForm(SerializerForm):

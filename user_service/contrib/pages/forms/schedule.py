@@ -20,9 +20,7 @@ from user_service.contrib.events.formatting import format_api_slot
 from user_service.contrib.events.models import MAX_PARTICIPANTS, Event, EventAggregate, Slot, changes
 from user_service.contrib.events.serializers.schedule import ScheduleSerializer, SlotSerializer, to_series, to_slot
 from user_service.contrib.events.services.schedule import ParticipantSelection
-from user_service.contrib.pages.local_times import (
-    to_event_until,
-)
+from user_service.contrib.pages.local_times import to_event_until
 
 
 @dataclass(frozen=True, slots=True)

@@ -24,10 +24,7 @@ from user_service.contrib.events.models import CanceledMeeting, Event, EventAggr
 from user_service.contrib.pages import upgrades
 from user_service.contrib.pages.authentication import parse_personal_link
 from user_service.contrib.pages.context.summary import build_canceled_summary, build_summary
-from user_service.contrib.pages.local_times import (
-    get_page_timezone,
-    get_schedule_timezone,
-)
+from user_service.contrib.pages.local_times import get_page_timezone, get_schedule_timezone
 from user_service.contrib.pages.paths import event_path, response_path
 
 # A path, followed by text that chat apps take for part of the link: punctuation, a no-break space, or the next word.
