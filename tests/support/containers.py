@@ -14,8 +14,12 @@ from tests.support.servers import ROOT, eventually, free_port
 FILE = ROOT / "compose" / "compose.yaml"
 REDIS_IMAGE = "redis:7-alpine"
 TIMEOUT_SECONDS = 1200  # building the images on a busy machine takes some minutes
-# The tests have some of these in their environment, such as REDIS_URL.
-SETTINGS = set(re.findall(r"\$\{(\w+)", FILE.read_text())) | {"COMPOSE_FILE", "COMPOSE_PROJECT_NAME"}
+SETTINGS = set(re.findall(r"\$\{(\w+)", FILE.read_text()))
+
+
+def get_clean_env() -> dict[str, str]:
+    """Return the environment without the variables that Compose reads. The tests have some, such as REDIS_URL."""
+    return {name: value for name, value in os.environ.items() if not (name in SETTINGS or name.startswith("COMPOSE_"))}
 
 
 def get_unavailable_reason() -> str | None:
@@ -39,7 +43,7 @@ class Compose:
     def __init__(self) -> None:
         self.project = f"w2meet-test-{os.getpid()}"
         self.ports = {env_name(name, "PORT"): str(free_port()) for name in SERVICES}
-        self.env = {name: value for name, value in os.environ.items() if name not in SETTINGS} | self.ports
+        self.env = get_clean_env() | self.ports
         self.urls = {name: f"http://{HOST}:{self.ports[env_name(name, 'PORT')]}" for name in SERVICES}
         self.users, self.availability, self.suggestions = self.urls.values()
 

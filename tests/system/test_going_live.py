@@ -16,7 +16,7 @@ from playwright.sync_api import Page, expect, sync_playwright
 
 from compose.launcher.config import SERVICES, env_name
 from tests.support import chromium
-from tests.support.containers import SETTINGS, TIMEOUT_SECONDS
+from tests.support.containers import TIMEOUT_SECONDS, get_clean_env
 from tests.support.debian import unpack
 from tests.support.documentation import describe_difference, parse_session
 from tests.support.proxy import MANUAL, NAME, Proxy
@@ -47,11 +47,7 @@ class Checkout:
         file.write_text("\n".join([*kept, *map("=".join, settings.items())]))
 
     def run(self, commands: str) -> str:
-        env = {
-            name: value
-            for name, value in os.environ.items()
-            if name not in SETTINGS and not name.startswith("COMPOSE_")
-        }
+        env = get_clean_env()
         result = subprocess.run(
             ["bash", "-ec", commands],
             cwd=self.folder,
