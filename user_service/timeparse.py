@@ -112,7 +112,7 @@ def _parse_entries(text: str) -> list[Entry]:
     entries: list[Entry] = []
     previous = None
     for part in _parse_parts(text):
-        if previous and len(entries) == 1 and (days := _find_wrapped_days(previous, part)):
+        if previous and (days := _find_wrapped_days(previous, part, is_first=len(entries) == 1)):
             entries[-1][-1] = previous._replace(days=days)
         elif part.days:
             if previous is None or previous.has_times or previous.is_label:  # otherwise a list of days continues
@@ -128,10 +128,10 @@ def _parse_entries(text: str) -> list[Entry]:
     return entries
 
 
-def _find_wrapped_days(previous: Part, part: Part) -> list[str]:
-    """Return the days of "Mon -" above "Fri 9-17". Above Tuesday, it is a blank day instead."""
+def _find_wrapped_days(previous: Part, part: Part, *, is_first: bool) -> list[str]:
+    """Return the days of "Mon -" above "Fri 9-17". Above Tuesday, or alone on a later line, it is a blank day."""
     is_range = len(previous.days) == len(part.days) == 1 and _WRAPPED_DAYS.match(f"{previous.text}\n{part.text}")
-    if not is_range or not part.starts_line or part.is_off:
+    if not is_range or not part.starts_line or part.is_off or (previous.starts_line and not is_first):
         return []
     days = _expand_days(previous.days[0], part.days[0])
     return days if len(days) > 2 else []

@@ -301,6 +301,7 @@ def test_ordinary_week_is_read_without_a_warning(text: str, plain_text: str) -> 
             "Monday, Tuesday, Wednesday each get 09:00-17:00",
         ),
         ("Mon -\nWed: 9-17", "Mon-Wed 9-17", "Monday, Tuesday, Wednesday each get 09:00-17:00"),
+        ("Sat 10-12; Mon -\nWed 9-17", "Sat 10-12; Mon-Wed 9-17", "Monday, Tuesday, Wednesday each get 09:00-17:00"),
         ("Mon -\nWed - 9-17", "Wed 9-17", "A day without times is read as a day off: Monday"),
         ("Sat -\nweekdays 9-17", "Mon-Fri 9-17", "A day without times is read as a day off: Saturday"),
         ("Mon 9-17\nTue -\nThu 9-17", "Mon, Thu 9-17", "A day without times is read as a day off: Tuesday"),
