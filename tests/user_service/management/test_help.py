@@ -6,6 +6,7 @@ import subprocess
 import sys
 
 import pytest
+from django.core.management import get_commands
 
 from common.management.cli import ServiceUtility
 from tests.support.commands import command, run
@@ -28,7 +29,7 @@ def test_each_command_has_its_own_description():
 
     descriptions = dict(line.split(maxsplit=1) for line in listing.splitlines())
     assert descriptions["list_users"] == "List users."
-    assert descriptions["reencrypt_calendars"].startswith("Finish a rotation")
+    assert descriptions.keys() <= get_commands().keys()  # no name runs into its description
     assert len(set(descriptions.values())) == len(descriptions)
 
 

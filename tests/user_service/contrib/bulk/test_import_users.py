@@ -55,6 +55,12 @@ def test_header_cannot_control_the_terminal_or_start_a_line(import_lines: Import
     assert "Columns left out: A [2J B.\n" in result.err
 
 
+def test_error_of_many_items_is_printed_once(import_lines: Import) -> None:
+    result = import_lines(BOB | {"availability": [[True, False] * 12] * 7})
+
+    assert get_line_errors(result) == ["line 1: availability.grid[0][0] and 167 more: An hour must be 0 or 1."]
+
+
 def test_json_lines_are_imported_from_standard_input(client: APIClient) -> None:
     ann = BOB | {"email": " Bob@Example.org ", "timezone": "Asia/Tokyo", "availability": MORNING}
     cyd = {"email": "cyd@example.org", "name": "Cyd", "week": HEX, "created_at": "2026-01-02T03:04:05.000006Z"}
