@@ -35,7 +35,13 @@ WITHOUT_EXAMPLE = {
     *("HEALTH_BIND", "USER_SERVICE_BIND", "AVAILABILITY_SERVICE_BIND", "SUGGESTION_SERVICE_BIND"),
 }
 # Settings of Compose that a cluster does not need.
-EXAMPLES_OF_COMPOSE = {"DEBUG", "PUBLISH_ADDRESS", "REDIS_MEMORY_LIMIT", *(env_name(name, "PORT") for name in SERVICES)}
+EXAMPLES_OF_COMPOSE = {
+    "DEBUG",
+    "PUBLISH_ADDRESS",
+    "REDIS_MEMORY_LIMIT",
+    "SERVICE_MEMORY_LIMIT",
+    *(env_name(name, "PORT") for name in SERVICES),
+}
 
 
 def sources(name: str) -> str:
