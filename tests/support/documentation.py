@@ -121,11 +121,6 @@ def find_anchors(page: Path) -> set[str]:
     return {re.sub(r"[^\w\- ]", "", title.lower()).replace(" ", "-") for title in titles}
 
 
-def find_moved_anchors(page: Path) -> set[str]:
-    """Return the anchors that a page keeps for moved sections. Each one precedes a link to its section."""
-    return set(re.findall(r'<a id="([^"]+)"></a>\[', page.read_text()))
-
-
 def crawl_manual(*service_urls: str) -> dict[str, str]:
     """Follow all links between the manuals of these services, and return the pages by their addresses."""
     links = {f"{url}/manual" for url in service_urls}

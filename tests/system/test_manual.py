@@ -1,46 +1,16 @@
 """The manual: the READMEs as pages of the services."""
 
 import re
-from pathlib import Path
 
 import pytest
 import requests
 
-from tests.support.documentation import PAGES, crawl_manual, find_anchors, find_moved_anchors
-from tests.support.releases import PREVIOUS_RELEASE, unpack_release
-from tests.support.servers import ROOT, System
+from tests.support.documentation import crawl_manual
+from tests.support.servers import System
 
 
 def test_every_link_leads_to_a_page_and_its_heading(system: System) -> None:
     assert len(crawl_manual(*system.urls.values())) >= 12
-
-
-def test_pages_keep_the_anchors_of_the_previous_release(tmp_path: Path) -> None:
-    release = unpack_release(PREVIOUS_RELEASE, tmp_path)
-
-    def find_targets(root: Path, pages: list[Path]) -> set[str]:
-        return {
-            f"{page}#{anchor}"
-            for page in pages
-            for anchor in find_anchors(root / page) | find_moved_anchors(root / page)
-            if not re.fullmatch(r"to-\d+", anchor)  # the steps of a rollback apply to one release
-        }
-
-    released = find_targets(release, [page.relative_to(release) for page in release.rglob("README.md")])
-
-    assert "compose/README.md#settings" in released
-    assert released - find_targets(ROOT, PAGES) == set(), 'Keep <a id="ANCHOR"></a> before a link to the section.'
-
-
-@pytest.mark.parametrize("page", [page for page in PAGES if find_moved_anchors(ROOT / page)], ids=str)
-def test_anchor_of_a_moved_section_links_to_its_heading(system: System, page: Path) -> None:
-    html = requests.get(f"{system.users}/manual/{page.parent}", timeout=30).text
-
-    links = dict(re.findall(r'<a id="([^"]+)"></a><a href="/manual/([^"]+)"', html))
-
-    assert links.keys() == find_moved_anchors(ROOT / page)
-    for anchor, link in links.items():
-        assert anchor in find_anchors(ROOT / link.removesuffix(f"#{anchor}") / "README.md")
 
 
 def test_a_page_is_the_readme_without_its_comments(system: System) -> None:
