@@ -1,6 +1,7 @@
 """Tests of the manual's commands for backups, which Compose and Kubernetes share."""
 
 import re
+import stat
 import subprocess
 import tarfile
 import uuid
@@ -91,6 +92,7 @@ def check_only_a_complete_backup_is_restored(operator: Operator) -> None:
 
         operator.run(f"{copy.replace('NAME', name)} && compose/redis-data {operator.option} restore {name}")
         assert operator.read_mark() == later
+        assert stat.filemode((operator.folder / name).stat().st_mode) == "drwx------"
 
 
 def check_redis_that_cannot_start_is_restored(operator: Operator) -> None:
