@@ -3,6 +3,7 @@
 import json
 import os
 import shutil
+import signal
 import subprocess
 from contextlib import contextmanager
 
@@ -12,7 +13,8 @@ import requests
 
 from common.optional_apps import OPTIONAL_APPS
 from tests.support.commands import command, run
-from tests.support.servers import ROOT, Service
+from tests.support.servers import HOST, ROOT, Service, eventually, free_port
+from tests.support.worker import Worker
 
 pytestmark = pytest.mark.long
 
@@ -22,17 +24,22 @@ BOOKING = {"title": "Interview", "attendees": [ANN], **MEETING}
 EVENT = {"title": "Lunch", "timezone": "UTC", "dates": ["2030-01-08"], "start": "11:00", "end": "15:00"}
 
 
+def copy_project(target, apps):
+    """Copy user-service, and delete the folders of all other optional apps."""
+    for package in ("common", "compose", "user_service"):
+        shutil.copytree(ROOT / package, target / package, ignore=shutil.ignore_patterns("__pycache__"))
+    for name in OPTIONAL_APPS.keys() - apps.split(","):
+        for folder in OPTIONAL_APPS[name].folders:
+            shutil.rmtree(target / folder, ignore_errors=True)
+
+
 @pytest.fixture
 def serve(tmp_path):
     """Return a context manager that runs user-service with these apps and one user, and yields its URL."""
 
     @contextmanager
     def serve(apps, **env):
-        for package in ("common", "compose", "user_service"):
-            shutil.copytree(ROOT / package, tmp_path / package, ignore=shutil.ignore_patterns("__pycache__"))
-        for name in OPTIONAL_APPS.keys() - apps.split(","):
-            for folder in OPTIONAL_APPS[name].folders:
-                shutil.rmtree(tmp_path / folder, ignore_errors=True)
+        copy_project(tmp_path, apps)
         with redis.Redis.from_url(os.environ["REDIS_URL"]) as connection:
             connection.flushdb()
         service = Service("user-service", ADDITIONS=apps, WEB_CONCURRENCY="1", **env)
@@ -119,3 +126,22 @@ def test_missing_requirement_stops_every_service(service):
     assert result.code != 0
     assert "bulk requires calendars" in result.err
     assert "Traceback" not in result.err
+
+
+@pytest.mark.parametrize("stop_signal", [signal.SIGTERM, signal.SIGINT])
+def test_worker_without_calendars_idles_until_it_is_stopped(tmp_path, stop_signal):
+    copy_project(tmp_path, "openid")
+
+    with Worker(f"redis://{HOST}:{free_port()}", tmp_path, ADDITIONS="openid") as worker:
+        eventually(lambda: "nothing to do" in worker.log or not worker.running, "the worker's message")
+
+        assert worker.running, worker.log
+        assert worker.stop(stop_signal) == 0
+
+
+@pytest.mark.parametrize("option", ["--check", "--once"])
+def test_worker_options_fail_without_calendars(option):
+    result = run("user_service", "run_worker", option, ADDITIONS="openid")
+
+    assert (result.code, result.out) == (1, "")
+    assert "Add it to ADDITIONS." in result.err
