@@ -70,9 +70,9 @@ def test_validation_finds_a_misspelled_name(one_redis: Cluster) -> None:
 
 
 def test_images_and_manual_name_this_version() -> None:
-    base = (ROOT / "compose" / "kubernetes" / "base" / "kustomization.yaml").read_text()
+    example = yaml.safe_load((ROOT / "compose" / "kubernetes" / "example" / "kustomization.yaml").read_text())
 
-    assert {image["newTag"] for image in yaml.safe_load(base)["images"]} == {__version__}
+    assert {image["newTag"] for image in example["images"] if image["name"] != REDIS} == {__version__}
     assert GUIDE.read_text().count(f":{__version__} --push") == 2
     assert f"\n## {__version__}\n" in (ROOT / "compose" / "upgrading" / "notes" / "README.md").read_text()
 

@@ -1,13 +1,11 @@
 """W2Meet in a cluster of one node, installed with the commands of its manual. `tests/with-kubernetes` starts one."""
 
 import os
-import re
 import shutil
 import subprocess
 import uuid
 from collections.abc import Callable
 from itertools import product
-from pathlib import Path
 from threading import Event, Thread, Timer
 from typing import Any, Self
 
@@ -18,29 +16,15 @@ from compose.launcher.config import SERVICES
 from tests.support.backups import BACKUP_CHECKS, Operator
 from tests.support.certificates import create_server_context
 from tests.support.containers import REDIS_IMAGE
-from tests.support.kubernetes import NAME, Cluster
-from tests.support.servers import ROOT, eventually
+from tests.support.kubernetes import NAME, READER, REGISTRY, Checkout, Cluster, read_commands, run
+from tests.support.servers import eventually
 
 pytestmark = pytest.mark.kubernetes
 
 HOST = "meet.example.org"
 PAUSE_IMAGE = "w2meet.local/pause:1"  # it holds the network of a pod
+APPLY = "kubectl apply -k compose/kubernetes/local"
 EMAILS = ["ann@example.org", "bob@example.org"]
-
-
-def read_commands(page: str, beginning: str) -> str:
-    """Return the block of commands on a page of the manual that begins with this text."""
-    blocks = re.findall(r"```sh\n(.*?)```", (ROOT / "compose" / page).read_text(), re.DOTALL)
-    (commands,) = (block for block in blocks if block.startswith(beginning))
-    return str(commands)
-
-
-def run(commands: str, folder: Path = ROOT) -> str:
-    """Run commands of a shell, and return their output. Fail with their errors."""
-    script = ["bash", "-e", "-o", "pipefail", "-c", commands]
-    result = subprocess.run(script, cwd=folder, capture_output=True, text=True, check=False)
-    assert result.returncode == 0, f"{commands}\n{result.stdout}\n{result.stderr}"
-    return result.stdout
 
 
 def kubectl(command: str) -> str:
@@ -123,56 +107,43 @@ class Visitor(Thread):
 
 def load_images() -> None:
     """Build the images as the manual says, and copy them to the cluster in place of a registry."""
-    build = read_commands("kubernetes/README.md", "registry=").replace(" --push", "")
+    build = read_commands("registry=").replace("REGISTRY", REGISTRY).replace(" --push", "")
     run(f"export DOCKER_BUILDKIT=1\n{build}")
     run(f'printf \'FROM {REDIS_IMAGE}\\nENTRYPOINT ["sleep", "infinity"]\' | docker build --tag {PAUSE_IMAGE} -')
-    images = run("docker image ls --format '{{.Repository}}:{{.Tag}}' 'registry.example.org/w2meet/*'").split()
+    images = run("docker image ls --format '{{.Repository}}:{{.Tag}}' " + f"'{REGISTRY}/*'").split()
     run(f"docker save {' '.join([*images, REDIS_IMAGE, PAUSE_IMAGE])} | ctr images import -")
-
-
-def change(folder: Path, **settings: str) -> None:
-    """Change settings in a copy of the manifests."""
-    for file in (folder / "compose" / "kubernetes" / "base").glob("*.env"):
-        text = file.read_text()
-        for name, value in settings.items():
-            text = re.sub(f"^{name}=.*", f"{name}={value}", text, flags=re.MULTILINE)
-        file.write_text(text)
 
 
 def wait_for_pods() -> None:
     """Wait until all pods are ready, and none is left of an older version."""
-    for workload in kubectl("get deployments,statefulsets --output name").split():
-        kubectl(f"rollout status --timeout 5m {workload}")
+    kubectl("rollout status deploy,statefulset --timeout 5m")
 
 
 @pytest.fixture(scope="module")
-def manifests(container_engine: None, tmp_path_factory: pytest.TempPathFactory) -> Path:
-    """A folder with the manifests of an installed system."""
+def checkout(container_engine: None, tmp_path_factory: pytest.TempPathFactory) -> Checkout:
+    """A checkout with the operator's overlay and certificate, beside a cluster that has the images."""
     if "KUBECONFIG" not in os.environ or not shutil.which("ctr"):
         pytest.skip("there is no cluster: tests/with-kubernetes starts one")
-    folder = tmp_path_factory.mktemp("cluster")
-    shutil.copytree(ROOT / "compose", folder / "compose")
-    change(folder, RATE_PER_MINUTE="60000")
-    create_server_context(folder, HOST)
+    checkout = Checkout(tmp_path_factory.mktemp("cluster"))
+    checkout.edit("RATE_PER_MINUTE=.*", "RATE_PER_MINUTE=60000")
+    create_server_context(checkout.folder, HOST)
+    run("cp authority.pem cert.pem", checkout.folder)
     load_images()
     NetworkPlugin().start()
-    run(read_commands("kubernetes/README.md", "kubectl apply").replace("INGRESS-CONTROLLER", "default"), folder)
-    kubectl(f"create secret tls w2meet-tls --cert {folder}/authority.pem --key {folder}/key.pem")
-    wait_for_pods()
-    return folder
+    return checkout
 
 
 @pytest.fixture(scope="module")
-def browser(manifests: Path) -> requests.Session:
-    """A client with the first token, which the commands of the manual create."""
-    commands = read_commands("README.md", "docker compose -f compose/compose.yaml exec user-service")
-    commands = re.sub(
-        r"docker compose .*exec( -T)? user-service", "kubectl -n w2meet exec -i deploy/user-service --", commands
-    )
+def browser(checkout: Checkout) -> requests.Session:
+    """A client with the first token. The manual's commands install the system, without a pause between them."""
+    install = read_commands("kubectl apply").replace("INGRESS-CONTROLLER", "default").replace("TLS-FOLDER", ".")
+    run(install, checkout.folder)
+    token = run(read_commands("kubectl -n w2meet exec deploy/user-service")).split()[-1]
+    run(read_commands("kubectl -n w2meet exec deploy/suggestion-service"))
     session = requests.Session()
-    session.verify = str(manifests / "authority.pem")
+    session.verify = str(checkout.folder / "authority.pem")
     session.trust_env = False
-    session.headers["Authorization"] = f"Bearer {run(commands).split()[-1]}"
+    session.headers["Authorization"] = f"Bearer {token}"
     week = {"intervals": [{"day": "monday", "start": "09:00", "end": "11:00"}]}
     for email in EMAILS:
         session.post(f"https://{HOST}/users", json={"email": email, "name": email}, timeout=60)
@@ -185,22 +156,25 @@ def test_users_get_a_suggestion(browser: requests.Session) -> None:
 
     assert response.json()["suggestions"] != [], response.text
     assert browser.get(f"https://{HOST}/start", timeout=60).ok
+    assert browser.get(f"https://{HOST}/suggestions/health", timeout=60).ok
 
 
 def find_pods() -> set[str]:
     return set(kubectl("get pods --output name").split())
 
 
-def test_new_settings_reach_all_pods_and_no_request_fails(browser: requests.Session, manifests: Path) -> None:
+def test_new_settings_reach_all_pods_and_no_request_fails(browser: requests.Session, checkout: Checkout) -> None:
     before = find_pods()
     with Visitor(browser) as visitor:
-        change(manifests, LOG_LEVEL="WARNING", CLIENT_TIMEOUT="13s")
-        run("kubectl apply -k compose/kubernetes/one-redis", manifests)
+        checkout.edit("( +- )ADDITIONS=all", r"\g<0>\n\1LOG_LEVEL=WARNING")
+        checkout.edit("CLIENT_TIMEOUT=.*", "CLIENT_TIMEOUT=13s")
+        run(APPLY, checkout.folder)
         wait_for_pods()
         eventually(lambda: before & find_pods() == {"pod/redis-0"}, "the end of all old pods", seconds=300)
 
     assert len(visitor.stored) > 10
     assert visitor.errors == []
+    assert checkout.find_changes() == []
 
 
 def test_no_acknowledged_write_is_lost_when_pods_die(browser: requests.Session) -> None:
@@ -221,11 +195,26 @@ def test_no_acknowledged_write_is_lost_when_pods_die(browser: requests.Session) 
 
 @pytest.mark.parametrize("check", BACKUP_CHECKS)
 def test_backups_work_as_documented(
-    browser: requests.Session, manifests: Path, check: Callable[[Operator], None]
+    browser: requests.Session, checkout: Checkout, check: Callable[[Operator], None]
 ) -> None:
     exec_prefix = "kubectl -n w2meet exec -i redis-0 --"
 
-    check(Operator("--kubernetes", manifests, os.environ, exec_prefix, lambda: kubectl("logs redis-0 || true")))
+    check(Operator("--kubernetes", checkout.folder, os.environ, exec_prefix, lambda: kubectl("logs redis-0 || true")))
 
     eventually(lambda: browser.get(f"https://{HOST}/users/{EMAILS[0]}", timeout=60).ok, "the stored user")
     eventually(lambda: not any("redis-data" in pod for pod in find_pods()), "the end of the helpers", pause_seconds=0.5)
+
+
+@pytest.mark.usefixtures("browser")
+def test_worker_idles_without_calendars(checkout: Checkout) -> None:
+    """Keep this test last, because it leaves the system without most optional apps."""
+    before = find_pods()
+    checkout.edit("ADDITIONS=all", "ADDITIONS=openid")
+
+    run(APPLY, checkout.folder)
+
+    wait_for_pods()
+    workers = [pod for pod in find_pods() - before if READER in pod]
+    eventually(lambda: all("nothing to do" in kubectl(f"logs {pod}") for pod in workers), "idle workers")
+    restarts = kubectl(f"get {' '.join(workers)} --output jsonpath={{..restartCount}}")
+    assert restarts.split() == ["0", "0"]

@@ -1,4 +1,4 @@
-# Everything except Redis. Apply the overlay one-redis or outside-redis, which include this base.
+# Everything except Redis. one-redis and outside-redis include this base, and your overlay includes one of them.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: w2meet
@@ -25,7 +25,7 @@ configMapGenerator:
   - {name: settings, envs: [settings.env]}
   - {name: user-service, envs: [user-service.env]}
   - {name: gateway, envs: [gateway.env]}
-# Change these to your registry. The worker uses the image of user-service.
+# Placeholders, which your overlay replaces. Releases leave these lines alone, so that they conflict with nobody's edits.
 images:
   - {name: user-service, newName: registry.example.org/w2meet/user-service, newTag: "1.13"}
   - {name: availability-service, newName: registry.example.org/w2meet/availability-service, newTag: "1.13"}

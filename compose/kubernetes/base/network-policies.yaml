@@ -6,7 +6,7 @@ spec:
   podSelector: {}
   policyTypes: [Ingress, Egress]
 ---
-# DNS. Add the address of NodeLocal DNSCache, or other labels, if your cluster uses them.
+# DNS. If your cluster uses NodeLocal DNSCache or other labels, add them in your overlay.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata: {name: names}

@@ -1,9 +1,9 @@
 # Allow egress to public addresses only, so that no host name or redirect can reach a cloud's metadata service
-# (169.254.169.254) or your own network. Add the networks of your pods and nodes if they are not in the lists.
+# (169.254.169.254) or your own network. If your pods or nodes have other addresses, exclude them in your overlay.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicyList
 items:
-  # For an OpenID provider, Google and Microsoft. Add the address of a provider in your own network.
+  # For an OpenID provider, Google and Microsoft. Your overlay can add a provider in your own network.
   - apiVersion: networking.k8s.io/v1
     kind: NetworkPolicy
     metadata: {name: user-service-outside}
@@ -32,7 +32,7 @@ items:
                 cidr: 2000::/3
                 except: ["2001::/23", "2001:db8::/32", "2002::/16", "3fff::/20"]
           ports: [{port: 443}]
-  # For calendars and email, on any port. Add the address of an SMTP server in your own network.
+  # For calendars and email, on any port. Your overlay can add an SMTP server in your own network.
   - apiVersion: networking.k8s.io/v1
     kind: NetworkPolicy
     metadata: {name: calendar-reader-outside}

@@ -1,4 +1,4 @@
-# Change this to the network of Redis and its Sentinels. The example network is unused.
+# Your overlay replaces this unused network with that of Redis and its Sentinels.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata: {name: to-redis}
