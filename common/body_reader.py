@@ -7,11 +7,14 @@ from typing import Any
 
 import gevent
 from django.conf import settings
+from gunicorn.http.body import ChunkedReader
 from gunicorn.http.errors import ParseException
 from rest_framework.exceptions import APIException, ParseError
 
 from common.api.exceptions import APIProblem, BodyTooLarge, Overloaded, WrappedAPIError
 from common.api.limits import MAX_BODY_BYTES, MAX_CALENDAR_BYTES
+from common.domain.yielding import yield_often
+from common.lingering_close import close_after
 
 Environ = dict[str, Any]
 Application = Callable[..., Iterable[bytes]]
@@ -30,6 +33,7 @@ class BodyReader:
 
     A slow upload thus occupies no other resource, and Django also sees chunked bodies. An error in the body (400,
     408, 413, 415, 503) is raised only when the view reads it, so that it is rendered like any other error.
+    Whatever the view responds, such an error ends the connection.
     """
 
     def __init__(self, application: Application) -> None:
@@ -47,15 +51,18 @@ class BodyReader:
                 environ["wsgi.input"] = buffer
                 environ["CONTENT_LENGTH"] = str(buffer.tell())
                 buffer.seek(0)
+                is_complete = True
             except APIException as exc:
                 environ["wsgi.input"] = UnreadableBody(exc)
                 environ["CONTENT_LENGTH"] = "1"  # Django would not read an empty body
+                is_complete = False
             counted_bytes = max(0, buffer.getbuffer().nbytes - CHUNK_BYTES)
             environ.pop("HTTP_TRANSFER_ENCODING", None)
             try:
-                return self._application(environ, start_response)
+                content = self._application(environ, start_response)
             finally:
                 self._bytes_in_flight -= counted_bytes
+        return content if is_complete else close_after(content, start_response)
 
     def _read_body(self, environ: Environ, buffer: io.BytesIO) -> None:
         _validate_content_encoding(environ)
@@ -67,6 +74,7 @@ class BodyReader:
             too_large_message += f" {_CALENDAR_REMEDY}"
         if content_length > limit:
             raise BodyTooLarge(too_large_message)
+        _yield_between_chunks(environ["wsgi.input"])
         try:
             with gevent.Timeout(settings.BODY_SECONDS, TimeoutError):
                 while chunk := environ["wsgi.input"].read(CHUNK_BYTES):
@@ -84,6 +92,13 @@ class BodyReader:
             raise ParseError(_INCOMPLETE_MESSAGE) from None
         if buffer.tell() < content_length:
             raise ParseError(_INCOMPLETE_MESSAGE)
+
+
+def _yield_between_chunks(stream: object) -> None:
+    """Let other requests run while gunicorn parses a chunked body. With tiny chunks, one read takes seconds."""
+    reader = getattr(stream, "reader", None)
+    if isinstance(reader, ChunkedReader):
+        reader.parser = yield_often(reader.parser)
 
 
 def _remove_charset(content_type: str) -> str:

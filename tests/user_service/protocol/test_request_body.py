@@ -123,7 +123,7 @@ def test_unread_body_is_not_parsed_as_a_request(server: Service) -> None:
 
     responses = send_raw(server, CREATE + length(body) + b"\r\n" + body + GET_LIVENESS + END)
 
-    assert statuses(responses) in ([413, 200], [413])
+    assert statuses(responses) == [413]
 
 
 @pytest.mark.long
