@@ -27,25 +27,27 @@ def get_data_dir() -> Path:
 
 
 @contextmanager
-def lock_data_dir(directory: Path) -> Iterator[int]:
+def lock_data_dir(directory: Path, *, suggest_other: bool = False) -> Iterator[int]:
     """Create the data directory and lock it: two Redis servers in one directory would corrupt the data.
 
     Yield the file descriptor of the lock. Processes that inherit it keep the lock, even if this one is killed.
+    With `suggest_other`, the error for a directory that is in use also offers to choose another one.
     """
+    other_folder = "DATA_DIR to use another folder"
     in_use = f"Another W2Meet uses the data in {directory}."
-    other_folder = "DATA_DIR to use another folder."
+    alternative = f", or set {other_folder}" if suggest_other else ""
     # This also finds a Redis without the lock: one that was started by hand, or by a launcher before 1.12.
     if pids := _find_writers(directory):
-        sys.exit(f"{in_use} Stop it with `kill {' '.join(map(str, pids))}`, or set {other_folder}")
+        sys.exit(f"{in_use} Stop it with `kill {' '.join(map(str, pids))}`{alternative}.")
     lock_path = directory / LOCK_FILE
     try:
         directory.mkdir(parents=True, exist_ok=True)
         lock_file = lock_path.open("a")
         fcntl.flock(lock_file, fcntl.LOCK_EX | fcntl.LOCK_NB)
     except BlockingIOError:
-        sys.exit(f"{in_use} Stop it with `kill $(lsof -t {shlex.quote(str(lock_path))})`, or set {other_folder}")
+        sys.exit(f"{in_use} Stop it with `kill $(lsof -t {shlex.quote(str(lock_path))})`{alternative}.")
     except OSError as exc:
-        sys.exit(f"Cannot store data in {directory}: {exc.strerror}. Set {other_folder}")
+        sys.exit(f"Cannot store data in {directory}: {exc.strerror}. Set {other_folder}.")
     with lock_file:
         yield lock_file.fileno()
 

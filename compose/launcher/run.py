@@ -57,7 +57,7 @@ def main() -> None:
         else:
             validate_settings_file()
             data_location = str(get_data_dir())
-            locks.append(stack.enter_context(lock_data_dir(get_data_dir())))
+            locks.append(stack.enter_context(lock_data_dir(get_data_dir(), suggest_other=True)))
             programs.append(_prepare_local_redis(stack, ports, hosts))
         programs += [_build_service(service, port, hosts) for service, port in ports.items()]
         if is_enabled("calendars"):

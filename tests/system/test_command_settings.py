@@ -169,6 +169,20 @@ def test_command_of_a_stopped_system_leaves_the_next_redis_on_its_port_alone(tmp
         assert run_command(data, port, "show_user", "ann@example.org", REDIS_URL=other.url).returncode == 0
 
 
+@pytest.mark.parametrize("command", [("restore", "backup.tar"), ("repair",)], ids=["restore", "repair"])
+def test_changing_the_files_of_a_running_system_only_advises_to_stop_it(
+    command: tuple[str, ...], tmp_path: Path
+) -> None:
+    words = [sys.executable, "-m", "compose.launcher.cli", *command]
+    with lock_data_dir(tmp_path):
+        env = {"DATA_DIR": str(tmp_path)}
+        result = subprocess.run(words, env=env, cwd=ROOT, capture_output=True, text=True, check=False)
+
+    assert result.returncode == 1
+    assert "Stop it with `kill " in result.stderr
+    assert "DATA_DIR" not in result.stderr
+
+
 @pytest.mark.parametrize("text", ['{"REDIS_PORT": "1", "THEME": "dark"}', "[1]", "// comment"])
 def test_settings_file_of_another_program_is_neither_replaced_nor_used(text: str, tmp_path: Path) -> None:
     (tmp_path / "settings.json").write_text(text)
