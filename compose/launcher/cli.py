@@ -29,6 +29,7 @@ def main() -> None:
     _export_proxies()
     try:
         if service in config.SERVICES:
+            _validate_service(service, *sys.argv[2:3])
             if service == "user-service" and _uses_store(*sys.argv[2:]):
                 validate_not_stopped()
             use_shared_settings()
@@ -47,10 +48,25 @@ def main() -> None:
         sys.exit(128 + signal.SIGINT)
 
 
+def _find_commands(service: str) -> set[str]:
+    """Return the names of the commands in the package of a service, also those of disabled optional apps."""
+    modules = (config.ROOT / config.package_name(service)).glob("**/management/commands/[!_]*.py")
+    return {module.stem for module in modules}
+
+
+def _validate_service(service: str, command: str = "help") -> None:
+    """Exit if the command belongs to another service."""
+    if command in _find_commands(service):
+        return
+    for other in config.SERVICES:
+        if command in _find_commands(other):
+            sys.exit(f"{service} has no command {command}. Use `w2meet {other} {command}`.")
+
+
 def _uses_store(command: str = "help", *arguments: str) -> bool:
     """Return whether a command of user-service can read or change the data."""
-    own_commands = {module.stem for module in config.ROOT.glob("user_service/**/management/commands/*.py")}
-    return command in {*own_commands, "shell", "runserver"} and {"-h", "--help", "--version"}.isdisjoint(arguments)
+    store_commands = {*_find_commands("user-service"), "shell", "runserver"}
+    return command in store_commands and {"-h", "--help", "--version"}.isdisjoint(arguments)
 
 
 def _export_proxies() -> None:
