@@ -169,6 +169,16 @@ def test_command_of_a_stopped_system_leaves_the_next_redis_on_its_port_alone(tmp
         assert run_command(data, port, "show_user", "ann@example.org", REDIS_URL=other.url).returncode == 0
 
 
+def test_command_of_an_optional_app_is_rejected_on_a_stopped_system(tmp_path: Path) -> None:
+    with Redis(tmp_path) as other:
+        (tmp_path / "settings.json").write_text(json.dumps({"REDIS_PORT": str(other.port)}))
+
+        result = run_command(tmp_path, other.port, "export_users")
+
+    assert result.returncode == 1
+    assert result.stderr.startswith(f"The W2Meet with the data in {tmp_path} is stopped.")
+
+
 @pytest.mark.parametrize("command", [("restore", "backup.tar"), ("repair",)], ids=["restore", "repair"])
 def test_changing_the_files_of_a_running_system_only_advises_to_stop_it(
     command: tuple[str, ...], tmp_path: Path
