@@ -76,7 +76,7 @@ class SeriesSuggestion(NamedTuple):
 
     Attributes:
         skipped: The occurrences that are left out because too few attendees are available.
-        slack: With `as_ranges`, how many minutes later all meetings could start with the same attendees.
+        slack: With `as_ranges`, how many minutes later all meetings could start, and suit the attendees as well.
     """
 
     meetings: list[Segment]

@@ -1,16 +1,15 @@
 """Find the local times at which a group can best meet regularly."""
 
 from collections import Counter, defaultdict
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from math import isqrt
 from typing import NamedTuple
-from zoneinfo import ZoneInfo
 
 from common.domain.attendance import attendance_by_start
 from common.domain.group import Quorum, Segment, meets_quorums
 from common.domain.intervals import UtcOffset, get_utc_offsets, iter_whole_days
 from common.domain.recurrence import MONTHLY, WEEKS_BY_FREQUENCY
-from common.domain.timezones import DAY, DAY_MINUTES, EPOCH, compute_meeting_end, to_local
+from common.domain.timezones import DAY, DAY_MINUTES, EPOCH, compute_meeting_end
 from common.domain.window import Window
 from common.domain.yielding import yield_often
 from common.scheduling.models import CommonTime
@@ -88,7 +87,7 @@ def find_series(common_time: CommonTime, criteria: Criteria) -> list[SeriesSugge
     best_days = sorted(best_ranks, key=best_ranks.__getitem__)[: criteria.limit]
     selected = [best_series[cycle_day] for cycle_day in best_days]
     if criteria.as_ranges:
-        return _extend_to_ranges(selected, evaluator.attendance, criteria.align or 1, window.tz)
+        return _extend_to_ranges(selected, _RangeFinder(evaluator, criteria, window))
     return selected
 
 
@@ -174,13 +173,15 @@ class _SeriesEvaluator:
         meeting_starts = {meeting.start for meeting in meetings}
         return SeriesSuggestion(meetings, [self.attendance[start] for start in starts if start not in meeting_starts])
 
+    def count_if_needed(self, start: int) -> int:
+        """Return how many attendees can attend the occurrence at `start` only if needed."""
+        return (self.attendance[start].present & ~self._preferred[start].present).bit_count()
+
     def rank_attendance(self, series: SeriesSuggestion) -> _AttendanceRank:
         count = len(series.meetings) + len(series.skipped)
         squares = _sum_squared_absences(absent & self._required for absent in self._list_absent(series))
         required_absences = isqrt(_ABSENCE_LEVELS**2 * squares // (self._required.bit_count() * count**2))
-        if_needed = sum(
-            (meeting.present & ~self._preferred[meeting.start].present).bit_count() for meeting in series.meetings
-        )
+        if_needed = sum(self.count_if_needed(meeting.start) for meeting in series.meetings)
         return _AttendanceRank(required_absences, if_needed / count)
 
     def rank(self, series: SeriesSuggestion, attendance_rank: _AttendanceRank, first_start: int) -> _Rank:
@@ -256,42 +257,73 @@ def _find_most_available(meetings: Iterable[Segment], members: int) -> int:
     return 1 << (leaders.bit_length() - 1)
 
 
-def _extend_to_ranges(
-    selected: Iterable[SeriesSuggestion], attendance: Mapping[int, Segment], align: int, tz: ZoneInfo
-) -> list[SeriesSuggestion]:
+class _RangeFinder:
+    """Finds the later starts that suit the attendees of a series equally well.
+
+    As for single meetings (see `merge_meetings`), a range joins adjacent starts with the same attendees and the same
+    number of them who can attend only if needed. For a series, this must hold on every date.
+    """
+
+    def __init__(self, evaluator: _SeriesEvaluator, criteria: Criteria, window: Window) -> None:
+        self._evaluator = evaluator
+        self._align = criteria.align or 1
+        # A local start counts the minutes since 1970 in local time.
+        self._starts_by_local: dict[int, int] = {}
+        for day_number, time_of_day, start in _iter_local_starts(criteria, window):
+            if start in evaluator.attendance:
+                self._starts_by_local.setdefault(day_number * DAY_MINUTES + time_of_day, start)
+        self._local_by_start = {start: local for local, start in self._starts_by_local.items()}
+
+    def find_slack(self, series: SeriesSuggestion) -> int:
+        """Return how many minutes later the series could start.
+
+        If the resulting range would be longer than 24 hours, it is cut off at the first local midnight.
+        """
+        first = series.meetings[0]
+        max_slack = DAY_MINUTES - (first.end - first.start)
+        for slack in range(0, max_slack + 1, self._align):
+            delayed = self._delay(series, slack + self._align)
+            if not delayed or not all(self._is_equivalent(start, later) for start, later in delayed.items()):
+                return slack
+        until_midnight = max_slack - self._local_by_start[first.start] % DAY_MINUTES
+        return max(0, until_midnight) // self._align * self._align
+
+    def iter_starts(self, series: SeriesSuggestion) -> Iterator[int]:
+        """Yield every start within the ranges of the series' meetings."""
+        for delay in range(0, series.slack + 1, self._align):
+            delayed = self._delay(series, delay)
+            yield from (delayed[meeting.start] for meeting in series.meetings if meeting.start in delayed)
+
+    def _delay(self, series: SeriesSuggestion, delay: int) -> dict[int, int]:
+        """Return the new start of each occurrence, by its old one, if the first meeting starts `delay` minutes later.
+
+        All occurrences move to the same local time, even in the night of a DST change. An occurrence is omitted if the
+        change skips that time, or if the window ends before it. The result is empty if the first meeting cannot move.
+        """
+        first_start = series.meetings[0].start
+        if first_start + delay not in self._local_by_start:
+            return {}
+        shift = self._local_by_start[first_start + delay] - self._local_by_start[first_start]
+        return {
+            start: self._starts_by_local[local]
+            for start, _, _ in (*series.meetings, *series.skipped)
+            if (local := self._local_by_start[start] + shift) in self._starts_by_local
+        }
+
+    def _is_equivalent(self, start: int, other_start: int) -> bool:
+        attendance, count_if_needed = self._evaluator.attendance, self._evaluator.count_if_needed
+        has_same_attendees = attendance[start].present == attendance[other_start].present
+        return has_same_attendees and count_if_needed(start) == count_if_needed(other_start)
+
+
+def _extend_to_ranges(selected: Iterable[SeriesSuggestion], finder: _RangeFinder) -> list[SeriesSuggestion]:
     """Add the slack to each series, and drop a series that lies within the range of a better one."""
     ranges = []
     covered_starts: set[int] = set()
     for series in selected:
         # A range that continues after midnight also covers the early morning of the next day.
         if covered_starts.isdisjoint(meeting.start for meeting in series.meetings):
-            slack = _find_slack(series, attendance, align, tz)
-            for meeting in series.meetings:
-                covered_starts.update(range(meeting.start, meeting.start + slack + 1, align))
-            ranges.append(series._replace(slack=slack))
+            extended = series._replace(slack=finder.find_slack(series))
+            covered_starts.update(finder.iter_starts(extended))
+            ranges.append(extended)
     return ranges
-
-
-def _find_slack(series: SeriesSuggestion, attendance: Mapping[int, Segment], align: int, tz: ZoneInfo) -> int:
-    """Return how many minutes later all meetings could start with the same attendees.
-
-    If the resulting range would be longer than 24 hours, it is cut off at the first local midnight.
-    """
-    occurrences = sorted([*series.meetings, *series.skipped])
-    first = occurrences[0]
-    duration = first.end - first.start
-
-    def has_same_attendees(delay: int) -> bool:
-        # The window may end before the last of the delayed occurrences.
-        return first.start + delay in attendance and all(
-            attendance[start + delay].present == present
-            for start, _, present in occurrences
-            if start + delay in attendance
-        )
-
-    for slack in range(0, DAY_MINUTES - duration + 1, align):
-        if not has_same_attendees(slack + align):
-            return slack
-    local_start = to_local(first.start, tz)
-    until_midnight = DAY_MINUTES - duration - local_start.hour * 60 - local_start.minute
-    return max(0, until_midnight) // align * align
