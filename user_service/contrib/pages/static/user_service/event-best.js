@@ -82,7 +82,25 @@ function formatShortList(items, maxItems = MAX_LIST_ITEMS) {
   return listFormat.format([...items.slice(0, maxItems), interpolate(gettext("%(count)s more"), { count })]);
 }
 
-/** Returns lines about a series: who can attend, who is absent on which dates, and which dates are skipped. */
+/** Returns the interval of each meeting of a series, in minutes since the epoch. Its times are in the event's time zone. */
+function listMeetings({ start, end, until, skipped }, repeat, parseEventTime) {
+  const [firstDay, endDay] = [start, end].map((time) => Date.parse(time.slice(0, 10)));
+  const getWeekOfMonth = (day) => Math.ceil(new Date(day).getUTCDate() / 7);
+  const toMinutes = (day, time) => parseEventTime(toIsoDate(day) + time.slice(10, 16)) / MINUTE_MILLISECONDS;
+  const step = (repeat === "fortnightly" ? 14 : 7) * DAY_MILLISECONDS;
+  const meetings = [];
+  for (let day = firstDay; day <= Date.parse(until); day += step) {
+    const isSeriesDate = repeat !== "monthly" || getWeekOfMonth(day) === getWeekOfMonth(firstDay);
+    if (isSeriesDate && !skipped.includes(toIsoDate(day))) meetings.push([toMinutes(day, start), toMinutes(day + endDay - firstDay, end)]);
+  }
+  return meetings;
+}
+
+function formatIfNeeded({ ifNeeded = [] }) {
+  return formatShortList(sortNames(ifNeeded).map((name) => interpolate(gettext("%(name)s (if needed)"), { name })));
+}
+
+/** Returns lines about a series: who can attend, who only if needed, who is absent on which dates, and which dates are skipped. */
 function formatSeriesDetails(series, participants, hasQuorum, formatEventDay) {
   const { start, skipped, meetings_count: meetingCount } = series;
   const absences = new Map(Object.entries(series.absences));
@@ -92,22 +110,16 @@ function formatSeriesDetails(series, participants, hasQuorum, formatEventDay) {
   const sometimesAbsent = sortNames(available)
     .filter((name) => absences.has(name))
     .map((name) => `${name} (${formatDates(absences.get(name))})`);
-  const lines = [formatAttendance({ available, missing }, hasQuorum)];
+  const lines = [formatAttendance({ available, missing }, hasQuorum), formatIfNeeded(series)];
   if (sometimesAbsent.length) lines.push(interpolate(gettext("Not each time: %(names)s"), { names: formatShortList(sometimesAbsent) }));
   if (skipped.length) lines.push(interpolate(gettext("No meeting on %(days)s"), { days: formatDates(skipped) }));
   return lines;
 }
 
-/** Returns lines about a single meeting: who can attend, and who only if needed. */
-function formatMeetingDetails(suggestion, hasQuorum) {
-  const ifNeeded = sortNames(suggestion.ifNeeded ?? []).map((name) => interpolate(gettext("%(name)s (if needed)"), { name }));
-  return [formatAttendance(suggestion, hasQuorum), formatShortList(ifNeeded)];
-}
-
 /** Returns the nodes for a response of suggestion-service. `groupData` is the dataset of #group. */
 export async function renderSuggestions(result, groupData, formatters) {
   const { areComplete: hasQuorum, isAboutDays: isAllDay, isAlone, hasUnsure: hasIfNeeded } = groupData;
-  const { formatEventDay, formatSlot, formatWeeklySlot } = formatters;
+  const { formatEventDay, formatSlot, formatWeeklySlot, parseEventTime } = formatters;
   const { duration, repeat, attendees, optional_attendees: optionalAttendees = [] } = result;
   const participants = [...attendees, ...optionalAttendees];
   // Show the best suggestion, and all others that suit at least half of the participants. Times that suit only one
@@ -115,14 +127,15 @@ export async function renderSuggestions(result, groupData, formatters) {
   const minCount = Math.max(participants.length / 2, Math.min(result.suggestions[0]?.available_count ?? 0, 2));
   const suggestions = result.suggestions.filter(({ available_count: count }, index) => index === 0 || count >= minCount);
   if (!suggestions.length) return [gettext("No time suits enough people yet.")];
-  if (hasIfNeeded && !repeat) await addIfNeededNames(result, suggestions);
+  const listOccurrences = repeat ? (series) => listMeetings(series, repeat, parseEventTime) : undefined;
+  if (hasIfNeeded) await addIfNeededNames(result, suggestions, listOccurrences);
   const canSchedule = Boolean(document.getElementById("agree"));
 
   const items = suggestions.map((suggestion, index) => {
     const title = repeat === "weekly" ? formatWeeklySlot(suggestion, duration) : formatSlot(suggestion, duration);
     const lines = repeat
       ? formatSeriesDetails(suggestion, participants, hasQuorum, formatEventDay)
-      : formatMeetingDetails(suggestion, hasQuorum);
+      : [formatAttendance(suggestion, hasQuorum), formatIfNeeded(suggestion)];
     if (repeat === "weekly") lines.unshift(interpolate(gettext("From %(time)s"), { time: formatEventDay(suggestion.start.slice(0, 16)) }));
     const description = createElement("span", {}, createElement("b", { textContent: title }));
     for (const line of lines.filter(Boolean)) {

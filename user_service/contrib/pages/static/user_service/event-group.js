@@ -73,9 +73,14 @@ function createFormatters({ zone, eventZone, clocks, isAboutDays: isAllDay }) {
     return minutes.map((minute) => formatTime(minute * MINUTE_MILLISECONDS)).join("–");
   }
 
-  /** Formats the day, in the page's time zone, of a local time in the event's time zone, such as `2030-01-08T10:00`. */
+  /** Returns the timestamp of a local time in the event's time zone, such as `2030-01-08T10:00`. */
+  function parseEventTime(localTime) {
+    return fromLocal(localTime, parseTransitions(transitionsByZone[eventZone]));
+  }
+
+  /** Formats the day, in the page's time zone, of a local time in the event's time zone. */
   function formatEventDay(localTime) {
-    return formatDay(fromLocal(localTime, parseTransitions(transitionsByZone[eventZone])));
+    return formatDay(parseEventTime(localTime));
   }
 
   const getDayStart = (date) => fromLocal(`${date}T00:00`, pageTransitions);
@@ -85,7 +90,10 @@ function createFormatters({ zone, eventZone, clocks, isAboutDays: isAllDay }) {
     return zone === eventZone ? date : new Date(getDayStart(date)).toISOString();
   }
 
-  return { getTimeFormatter, formatDayPrefix, formatSlot, formatWeeklySlot, formatTimeRange, formatEventDay, getDayStart, formatWindowBound };
+  return {
+    getTimeFormatter, formatDayPrefix, formatSlot, formatWeeklySlot, formatTimeRange, formatEventDay, formatWindowBound,
+    parseEventTime, getDayStart,
+  };
 }
 
 /** Fills the element with this id, if the page has it, with what `render` returns for the JSON at its `data-source`. */

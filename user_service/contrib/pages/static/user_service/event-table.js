@@ -11,18 +11,24 @@ export const toEpochMinutes = (time) => Date.parse(time) / MINUTE_MILLISECONDS;
  * Fetches intervals within the window of a query result: the `hours` that the event offers and, by participant, the
  * `busy` times and `notPreferred`, which also includes the times marked "if needed".
  */
-async function fetchIntervals({ event, start, end }) {
-  const options = { method: "POST", headers: { "Content-Type": "application/json" }, body: JSON.stringify({ event, start, end }) };
+async function fetchIntervals({ event, start, end, repeat }) {
+  const body = JSON.stringify({ event, start, end, repeat }); // only the window of a series can be as long as a year
+  const options = { method: "POST", headers: { "Content-Type": "application/json" }, body };
   const { hours, busy, if_needed: notPreferred = {} } = await fetchJson("/events/query", options);
   return { hours, busy: new Map(Object.entries(busy)), notPreferred: new Map(Object.entries(notPreferred)) };
 }
 
-/** Sets `ifNeeded` on each slot: who of its `available` participants can only attend if needed. */
-export async function addIfNeededNames(result, slots) {
-  const { notPreferred } = await fetchIntervals(result);
+/**
+ * Sets `ifNeeded` on each slot: who can attend it, but only if needed. For a series, `listOccurrences` returns the slot's
+ * interval on each date, in minutes since the epoch. One of these is enough to name a participant.
+ */
+export async function addIfNeededNames(result, slots, listOccurrences = ({ start, end }) => [[start, end].map(toEpochMinutes)]) {
+  const { busy, notPreferred } = await fetchIntervals(result);
+  const overlaps = (intervals, [start, end]) => intervals.some(([from, to]) => from < end && start < to);
+  const isOnlyIfNeeded = (name, interval) => overlaps(notPreferred.get(name), interval) && !overlaps(busy.get(name), interval);
   for (const slot of slots) {
-    const [start, end] = [slot.start, slot.end].map(toEpochMinutes);
-    slot.ifNeeded = slot.available.filter((name) => notPreferred.get(name)?.some(([from, to]) => from < end && start < to));
+    const occurrences = listOccurrences(slot);
+    slot.ifNeeded = [...notPreferred.keys()].filter((name) => occurrences.some((interval) => isOnlyIfNeeded(name, interval)));
   }
 }
 
