@@ -79,7 +79,7 @@ def _get_group(folder: str) -> Group:
         return Group.OPTIONAL_APPS
     if parts & {"compose", "management", "store"}:
         return Group.OPERATING
-    return Group.CONTRIBUTING if folder == "common" else Group.CORE
+    return Group.CONTRIBUTING if folder in ("common", "common/frameworks") else Group.CORE
 
 
 @functools.cache

@@ -121,7 +121,8 @@ def test_links_lead_to_existing_files_and_headings(page: Path) -> None:
 
 
 def test_modules_that_the_contributors_guide_names_exist() -> None:
-    named = set(re.findall(r"`([\w/]+\.py)`", (ROOT / "common" / "README.md").read_text()))
+    guide = "".join((ROOT / folder / "README.md").read_text() for folder in ("common", "common/frameworks"))
+    named = set(re.findall(r"`([\w/]+\.py)`", guide))
     modules = [file.as_posix() for pattern in [*CODE, "tests/**/*.py"] for file in ROOT.glob(pattern)]
 
     assert len(named) > 20
