@@ -1,4 +1,9 @@
-"""Clients that are generated with the commands of the manual complete the core flow, also with a later release."""
+"""Clients that are generated with the commands of the manual complete the core flow, also with a later release.
+
+Without the manual's options for Go, a type such as `NewUser` clashes with the constructor of `User`, enums share
+constants, and a response with a new field fails with `json: unknown field`. Without those for Java, the model
+`Override` clashes with `@Override`, unset lists are sent as empty lists, and fields that have two types fail.
+"""
 
 import json
 import os
@@ -22,7 +27,7 @@ from tests.support.stub_server import StubServer, respond_with
 
 pytestmark = pytest.mark.long
 
-PAGE = ROOT / "common/api/README.md"
+PAGE = ROOT / "common/api/clients/README.md"
 EXAMPLE_URL = "http://localhost:8003"
 # The programs in `clients`, by the heading of their section in the manual.
 PROGRAMS = {
@@ -131,7 +136,7 @@ def run(folder: Path, *command: str | Path) -> str:
 
 def get_code_blocks(heading: str) -> list[str]:
     """Return the commands and the example program in a section of the manual."""
-    section = PAGE.read_text().partition(f"### {heading}\n")[2].partition("\n#")[0]
+    section = PAGE.read_text().partition(f"## {heading}\n")[2].partition("\n#")[0]
     return re.findall(r"^```\w+\n(.*?)^```$", section, re.MULTILINE | re.DOTALL)
 
 
@@ -180,10 +185,10 @@ def execute(folder: Path, source: Path, *arguments: str) -> str:
 
 
 def test_manual_names_exactly_the_tested_generators() -> None:
-    section = PAGE.read_text().partition("## Generate a client\n")[2]
-    versions = re.findall(r"\| ([0-9.]+) \|", section)
+    page = PAGE.read_text()
+    versions = re.findall(r"\| ([0-9.]+) \|", page)
 
-    assert re.findall("^### (.*)", section, re.MULTILINE) == list(PROGRAMS)
+    assert re.findall("^## (.* with .*)", page, re.MULTILINE) == list(PROGRAMS)
     assert versions
     assert all(any(package.endswith(version) for package in (*PYTHON, *NODE)) for version in versions)
 
