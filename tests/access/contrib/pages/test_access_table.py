@@ -52,7 +52,7 @@ class Caller(NamedTuple):
 def parse_table() -> Iterator[Row]:
     """Return the rows of the table, one for each endpoint."""
     page = (SOURCE / "user_service/access/README.md").read_text()
-    lines = page.partition("## Who sees what")[2].partition("## Scopes")[0].splitlines()
+    lines = page.partition("## Who sees what")[2].partition("\n## ")[0].splitlines()
     for line in [line for line in lines if line.startswith("|")][2:]:
         _, _, who, where, _ = line.split("|")
         for endpoint in re.findall("`([^`]+)`", where):
