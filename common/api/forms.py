@@ -13,7 +13,7 @@ from rest_framework.fields import empty
 
 from common.api.emails import MAX_EMAILS, QUOTED_EMAIL
 from common.api.fields import TextField, format_help_text
-from common.api.serializers import IgnoredField, StrictSerializer
+from common.api.serializers import IgnoredField, InvalidText, StrictSerializer
 
 AnyField = serializers.Field[Any, Any, Any, Any]
 Warn = Callable[[str], None]
@@ -83,11 +83,10 @@ class HTMLForm:
 
 
 class FormBody(dict[str, Any]):
-    """The JSON body that a submitted form stands for. An invalid text stays text, which the serializer rejects.
+    """The JSON body that a submitted form stands for. A text that cannot be parsed is an `InvalidText` in it.
 
     Attributes:
         texts: The submitted text of each field.
-        errors: Why a text could not be parsed, by field name.
         warnings: The guesses that were needed to parse the texts.
         whole_body_field: The field whose text was a `WholeBody`, if any. Its control shows all errors.
     """
@@ -95,9 +94,13 @@ class FormBody(dict[str, Any]):
     def __init__(self) -> None:
         super().__init__()
         self.texts: dict[str, str] = {}
-        self.errors: dict[str, str] = {}
         self.warnings: list[str] = []
         self.whole_body_field: str | None = None
+
+    @property
+    def errors(self) -> list[str]:
+        """Why texts could not be parsed. If there is any such text, the form has no equivalent in JSON."""
+        return [value.reason for value in self.values() if isinstance(value, InvalidText)]
 
 
 def clean_form_data(form_data: QueryDict, serializer_class: type[StrictSerializer]) -> QueryDict:
@@ -142,7 +145,7 @@ def parse_form(form_data: QueryDict, serializer_class: type[StrictSerializer]) -
             try:
                 value = text_format.parse(value, body.warnings.append)
             except ValueError as exc:
-                body.errors[name] = str(exc)
+                value = InvalidText(value, str(exc))
         elif form_field is not None and _get_widget(form_field):
             value = form_field.get_value(cleaned)
             body.texts[name] = _format_value(form_field, value)
@@ -173,7 +176,6 @@ def build_submitted_form(serializer: StrictSerializer, body: FormBody, errors: I
         message = f"{int(path['index']) + 1}: {error['message']}" if is_line else error["message"]
         if message not in messages.setdefault(path["name"], []):  # a range of days has the same error on each day
             messages[path["name"]].append(message)
-    messages.update({name: [message] for name, message in body.errors.items()})
     return _build_form(serializer, body.texts, messages)
 
 

@@ -126,13 +126,14 @@ class BrowsableAPIRenderer(renderers.BrowsableAPIRenderer):
             context["response_headers"]["Content-Type"] = PROBLEM_MEDIA_TYPE
         context["service"] = settings.SERVICE_NAME
         context["awaits_input"] = self.awaits_input
-        context["curl"] = build_curl_command(request, view, response.status_code)
         context["obstacles"] = self.offers.get_obstacles()
         if get_body_length(request) > MAX_ECHOED_BYTES:
             context["warnings"] = [f"The forms do not show what you sent, because it exceeds {MAX_ECHOED_BYTES} bytes."]
         elif isinstance(body := get_body(request, view), FormBody):
             context["warnings"] = [] if is_problem_document(data) else body.warnings
-            context["text_errors"] = body.errors.values()
+            context["text_errors"] = body.errors
+        if not context.get("text_errors"):
+            context["curl"] = build_curl_command(request, view, response.status_code)
         if query_class := view.query_serializer_class:
             errors = _get_errors(data) if request.method == "GET" else []
             query = parse_form(request.query_params, query_class)
@@ -199,7 +200,7 @@ class BrowsableAPIRenderer(renderers.BrowsableAPIRenderer):
         if form is None or view.serializer_class is None:
             return form
         body: Any = self.kept_body if method == request.method else None
-        if body is None:
+        if body is None or (isinstance(body, FormBody) and body.errors):
             body = self.offers.get_initial_body(method)
         content: bytes = JSONRenderer().render(body)
         if len(content) <= MAX_DISPLAYED_CHARACTERS:  # indentation makes nested lists up to sixty times longer

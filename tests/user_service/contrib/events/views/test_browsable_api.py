@@ -11,6 +11,7 @@ import pytest
 
 from tests.support.events import CHOIR, SERIES
 from tests.support.pages import BROWSER, read_raw_body
+from tests.support.problems import assert_problem
 
 
 def get_curl_data(api_request: Any, method: str, path: str) -> str:
@@ -28,6 +29,15 @@ def test_pasted_command_changes_nothing(api_request: Any, create_event: Any, met
 
     assert api_request(method, event.path + suffix, body, key=event.key).json() == before
     assert "people" not in body
+
+
+def test_response_names_the_mistake_in_the_text_of_if_free(client: Any, lunch: Any) -> None:
+    form = {"start": SERIES["start"], "end": SERIES["end"], "if_free": "Ann\r\nBen/Cyd"}
+    headers = {"Origin": "http://testserver", "Authorization": f"Bearer {lunch.key}"}
+
+    response = client.put(f"{lunch.path}/slot", form, format="multipart", headers=headers)
+
+    assert_problem(response, 400, "if_free[1]: Write the name without a slash.")
 
 
 def test_command_makes_up_no_values_for_a_hidden_response(api_request: Any, lunch: Any, respond: Any) -> None:
