@@ -7,10 +7,12 @@ import pytest
 import requests
 from playwright.sync_api import expect
 
+from tests.support.accessibility import assert_accessible
 from tests.support.browser import OpenPage
 from tests.support.servers import System
 
 NEW = "eve@example.org"
+BACKGROUND = "element => getComputedStyle(element).backgroundColor"
 
 pytestmark = pytest.mark.extended
 
@@ -45,6 +47,29 @@ def test_error_is_shown_at_its_field_and_input_is_kept(users: str, open_page: Op
     expect(form.get_by_label("Timezone")).to_have_value("Asia/Kathmanduh")
     expect(form.locator(".has-error", has_text="Timezone")).to_contain_text("Did you mean 'Asia/Kathmandu'")
     assert requests.get(f"{users}/{NEW}", timeout=30).status_code == 404
+
+
+@pytest.mark.parametrize("scheme", ["light", "dark"])
+def test_errors_and_warnings_have_their_own_colors(system: System, ann: str, open_page: OpenPage, scheme: str) -> None:
+    page = open_page(f"{system.users}{ann}/availability")
+    colors = set()
+    for text, label in (("Funday" * 20 + " 9-17", "Error:"), ("Mon 9-17; Mon 10-12", "Warning:")):
+        page.get_by_label("Availability").fill(text)
+        page.get_by_role("button", name="PUT").click()
+        expect(page.get_by_role("alert")).to_contain_text(label)
+        page.wait_for_load_state()
+        assert_accessible(page)
+        page.emulate_media(color_scheme=scheme)
+        colors |= {box.evaluate(BACKGROUND) for box in (page.get_by_role("alert"), page.locator(".tab-content"))}
+
+    assert len(colors) == 3
+
+
+def test_response_with_an_error_has_the_color_of_errors(system: System, ann: str, open_page: OpenPage) -> None:
+    found, missing = (open_page(system.users + path).locator(".response-info pre") for path in (ann, f"/users/{NEW}"))
+
+    assert found.evaluate(BACKGROUND) != missing.evaluate(BACKGROUND)
+    assert_accessible(missing.page)
 
 
 def test_raw_data_creates_a_user(users: str, open_page: OpenPage) -> None:
