@@ -13,7 +13,7 @@ from rest_framework.response import Response
 
 from common.api.curl import build_example_command
 from common.api.exceptions import InvalidRequest
-from common.api.forms import build_editable_body
+from common.api.forms import build_editable_body, parse_form
 from common.api.parsers import METHODS_WITH_BODY
 
 if TYPE_CHECKING:
@@ -57,12 +57,12 @@ class Offers:
         return build_editable_body(self._view.serializer_class(), self._lookup or {})
 
     def get_initial_body(self, method: str) -> Mapping[str, Any] | None:
-        """Like `get_stored_body`, but something new gets an example. So an example never replaces stored values."""
+        """Like `get_stored_body`, but an empty body gives way to the query of the page, or else to an example."""
         body = self.get_stored_body(method)
         if body != {} or self._view.serializer_class is None:
             return body
         try:
-            return self._view.get_example()
+            return self._build_query_body() or self._view.get_example()
         except APIException:  # an example can be built from stored data
             return None
 
@@ -109,6 +109,15 @@ class Offers:
                 return self._view.get_stored_values(request, **self._view.kwargs)
         except APIException as exc:
             return exc
+
+    def _build_query_body(self) -> dict[str, Any]:
+        """Return the body that repeats the query of the page. It is empty if no body can."""
+        query_class = self._view.query_serializer_class
+        if query_class is None or not self._view.has_query_as_body:
+            return {}
+        fields = query_class().fields
+        query = parse_form(self._request.query_params, query_class)
+        return {name: value for name, value in query.items() if name in fields}
 
     def _override_method(self, method: str) -> override_method:
         # On exit, this gives the view the request that it is passed, which may be overridden already.

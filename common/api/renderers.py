@@ -181,10 +181,10 @@ class BrowsableAPIRenderer(renderers.BrowsableAPIRenderer):
         """Return the HTMLForm of a method with a body, or else whether to show the method's button."""
         if method not in METHODS_WITH_BODY:
             return super().get_rendered_html_form(data, view, method, request)
-        serializer_class, query_class = view.serializer_class, view.query_serializer_class
+        serializer_class = view.serializer_class
         if serializer_class is None or FormParser not in view.parser_classes or not self.offers.allows(method):
             return None
-        if query_class and issubclass(query_class, serializer_class):
+        if view.has_query_as_body:
             return None  # the query form has the same fields
         body = self.kept_body if method == request.method else None
         if isinstance(body, FormBody):
@@ -195,7 +195,7 @@ class BrowsableAPIRenderer(renderers.BrowsableAPIRenderer):
     def get_raw_data_form(  # type: ignore[override]
         self, data: Any, view: "ServiceView", method: str, request: Request
     ) -> Form | None:
-        """Return the JSON form, prefilled with the submitted body, the stored values, or an example."""
+        """Return the JSON form, prefilled with the submitted body, the stored values, a query, or an example."""
         form = super().get_raw_data_form(data, view, method, request)
         if form is None or view.serializer_class is None:
             return form

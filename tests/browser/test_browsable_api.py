@@ -72,6 +72,14 @@ def test_response_with_an_error_has_the_color_of_errors(system: System, ann: str
     assert_accessible(missing.page)
 
 
+def test_post_repeats_the_query_of_the_page(system: System, bob: str, open_page: OpenPage) -> None:
+    page = open_page(f"{system.suggestions}/suggestions?attendees={bob}&duration=45")
+    page.get_by_role("button", name="POST").click()
+
+    expect(page.get_by_text("curl -X POST")).to_contain_text(f'{{"attendees":["{bob}"],"duration":45}}')
+    expect(page.get_by_text("HTTP 200 OK")).to_be_visible()
+
+
 def test_raw_data_creates_a_user(users: str, open_page: OpenPage) -> None:
     page = open_page(users)
     page.get_by_role("link", name="Raw data").click()

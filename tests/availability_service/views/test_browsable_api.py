@@ -1,5 +1,6 @@
 """Pages of availability-service in a browser."""
 
+import pytest
 from rest_framework.test import APIClient
 
 from tests.support.factories import StoreUser
@@ -25,6 +26,32 @@ def test_raw_tab_keeps_a_successful_query(store_user: StoreUser, client: APIClie
     page = client.post("/availability/common", query, format="json", headers={"Accept": BROWSER})
 
     assert (page.status_code, read_raw_body(page)) == (200, query)
+
+
+@pytest.mark.parametrize("path", ["/availability/common", "/availability/heatmap"])
+def test_raw_tab_starts_with_the_query_of_the_page(store_user: StoreUser, client: APIClient, path: str) -> None:
+    kim, lee = store_user("kim", "monday 09-12"), store_user("lee", "monday 08-11")
+    query = {"attendees": f"{kim},{lee}", "min_attendees": "1", "names": "false", **WEEK}
+
+    body = read_raw_body(client.get(path, query | {"format": "api"}, headers={"Accept": BROWSER}))
+
+    assert body == {"attendees": [kim, lee], "min_attendees": 1, "names": False, **WEEK}
+    assert client.post(path, body, format="json").json() == client.get(path, query).json()
+
+
+def test_raw_tab_starts_with_a_query_that_is_too_large_for_get(client: APIClient) -> None:
+    query = {"attendees": [f"user{number}@example.org" for number in range(51)]}
+
+    page = client.get("/availability/common", query, headers={"Accept": BROWSER})
+
+    assert (page.status_code, read_raw_body(page)) == (400, query)
+
+
+@pytest.mark.parametrize("query", ["", "?format=api"])
+def test_raw_tab_starts_with_an_example_before_any_query(client: APIClient, query: str) -> None:
+    page = client.get(f"/availability/common{query}", headers={"Accept": BROWSER})
+
+    assert read_raw_body(page) == {"attendees": ["ann@example.org", "bob@example.org"]}
 
 
 def test_the_root_links_to_all_endpoints(client: APIClient) -> None:
