@@ -32,12 +32,14 @@ class TextFormat:
         parse: Returns the JSON value of a text, a `WholeBody`, or `empty` to omit the field. It reports each guess to
             its second argument, and raises ValueError with a message for the user.
         format: Returns the text of a JSON value.
+        other_fields: The fields without a control that the text can set too, as a `WholeBody`.
     """
 
     label: str
     help_text: str
     parse: Callable[[str, Warn], Any]
     format: Callable[[Any], str]
+    other_fields: tuple[str, ...] = ()
 
 
 class WholeBody(dict[str, Any]):
@@ -70,7 +72,7 @@ class Control:
 
 @dataclass(frozen=True, slots=True)
 class HTMLForm:
-    """The controls that a form always shows, those that it shows on request, and the fields that have no control."""
+    """The controls that a form always shows, those that it shows on request, and the fields that no control can set."""
 
     visible: list[Control]
     collapsed: list[Control]
@@ -191,12 +193,15 @@ def build_editable_body(serializer: StrictSerializer, resource: Mapping[str, Any
 
 
 def _build_form(serializer: StrictSerializer, texts: Mapping[str, str], errors: Mapping[str, list[str]]) -> HTMLForm:
-    controls, omitted = {}, []
-    for name, form_field in _get_writable_fields(serializer).items():
+    fields = _get_writable_fields(serializer)
+    controls = {}
+    other_fields: set[str] = set()
+    for name, form_field in fields.items():
         widget, text_format = _get_widget(form_field), _get_text_format(form_field)
         if widget is None:
-            omitted.append(name)
             continue
+        if text_format:
+            other_fields.update(text_format.other_fields)
         text = texts.get(name, "")
         controls[name] = Control(
             name=name,
@@ -208,6 +213,7 @@ def _build_form(serializer: StrictSerializer, texts: Mapping[str, str], errors: 
             help_text=text_format.help_text if text_format else format_help_text(form_field),
             errors=errors.get(name, []),
         )
+    omitted = [name for name in fields if name not in controls and name not in other_fields]
     required_first = sorted(controls, key=lambda name: not serializer.fields[name].required)
     visible = [controls.pop(name) for name in serializer.main_fields or required_first]
     return HTMLForm(visible, list(controls.values()), omitted)

@@ -271,7 +271,8 @@ class Walk:
     def check_controls(self, operation: Operation, form: Locator) -> dict[str, str]:
         """Fill in all controls at once, and check that each is understood. Return the texts."""
         texts = {}
-        for control in form.evaluate(READ_CONTROLS):
+        controls = form.evaluate(READ_CONTROLS)
+        for control in controls:
             name, schema = control["name"], operation.fields[control["name"]]
             if example := re.search("such as <code>(.*?)</code>", control["help"]):
                 texts[name] = example[1]
@@ -285,7 +286,9 @@ class Walk:
                 self.expect(operation, BOOLEAN, {"true", "false"} <= options.keys() and shows_default, name)
         if omitted := operation.fields.keys() - texts.keys():
             notes = " ".join(form.locator(".omitted").all_text_contents())
-            self.expect(operation, FILLABLE, all(name in notes for name in omitted), f"no word of {omitted}")
+            json_help = " ".join(control["help"] for control in controls if "JSON" in control["help"])
+            is_named = all(name in notes or f"<code>{name}</code>" in json_help for name in omitted)
+            self.expect(operation, FILLABLE, is_named, f"no word of {omitted}")
         self.submit(operation, form, texts)
         assert 200 <= self.status < 500, f"{operation.method} {operation.path} failed with {texts}"
         self.check_curl(operation)

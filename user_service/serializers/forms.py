@@ -18,8 +18,8 @@ MAX_TEXT_LENGTH = 5000  # the most detailed week has about 4,400 characters
 _WEEK_EXAMPLE = "Mon-Fri 9-17; Sat 10:00-12:30"
 _DAY_EXAMPLE = "9-12, 13:00-17:30"
 _WEEK_HELP = (
-    f"Days and times in the user's time zone, such as `{_WEEK_EXAMPLE}`, or JSON, such as an array of 7 days by "
-    "24 hours. Empty means never available."
+    f"Days and times in the user's time zone, such as `{_WEEK_EXAMPLE}`, or JSON, such as the array `grid` of 7 "
+    "days by 24 hours. Empty means never available."
 )
 
 Intervals = list[dict[str, str]]
@@ -69,7 +69,7 @@ def _format_week(intervals: Intervals) -> str:
     return "\n".join(lines)
 
 
-WEEK_TEXT = TextFormat("Availability", _WEEK_HELP, _parse_week, _format_week)
+WEEK_TEXT = TextFormat("Availability", _WEEK_HELP, _parse_week, _format_week, other_fields=("grid",))
 AVAILABILITY_TEXT = TextFormat(
     "Availability", _WEEK_HELP, _parse_availability, lambda availability: _format_week(availability["intervals"])
 )

@@ -85,3 +85,10 @@ def test_text_that_was_parsed_but_rejected_has_a_curl_command(client: APIClient)
 
     assert (page.status_code, read_raw_body(page)) == (400, {"grid": [[0, 1]]})
     assert "<pre>curl" in page.text
+
+
+def test_form_points_to_raw_data_only_for_what_its_text_box_rejects(client: APIClient) -> None:
+    week, override = (client.get(form.path, headers={"Accept": BROWSER}).text for form in (WEEK, OVERRIDE))
+
+    assert "use the tab" not in week
+    assert "To send <code>row</code>, use the tab" in override
