@@ -9,16 +9,17 @@ from django.http import HttpRequest
 from common.contrib.pages.cookies import get_visitor_email
 from user_service.access.authentication import get_optional_caller
 from user_service.access.models import ADMINISTRATOR, Caller
+from user_service.contrib.events import store as event_store
 from user_service.contrib.events.authentication import get_client_address
-from user_service.contrib.events.identifiers import KEY_LENGTH
-from user_service.contrib.events.models import EventAggregate
+from user_service.contrib.events.identifiers import KEY_LENGTH, normalize_name
+from user_service.contrib.events.models import EventAggregate, Participant
 from user_service.contrib.events.permissions import Credentials
 from user_service.contrib.pages import cookies
 
 # A key follows a "#", which email clients may have URL-encoded once or several times.
 _KEY_IN_LINK = re.compile(rf"(?:^|#|%(?:25)*23)([0-9a-z]{{{KEY_LENGTH}}})(?![0-9a-z])")
 
-ORGANIZER_NAME = ""  # stands for an organizer who has not responded
+ORGANIZER_NAME = ""  # stands for the organizer, who need not have responded
 
 
 def parse_personal_link(text: str) -> str:
@@ -33,7 +34,16 @@ def get_page_caller(request: HttpRequest) -> Caller | None:
 
 
 def get_credentials(request: HttpRequest) -> Credentials:
-    """Return the visitor's credentials. `?new` ignores the login, so that somebody else can respond in this browser."""
+    """Return the credentials for a request to a page of an event: those of its tab, or else the active key."""
+    name = get_sent_tab_name(request)
+    if name is None:
+        return _get_active_credentials(request)
+    assert request.resolver_match
+    return get_tab_credentials(request, event_store.get(request.resolver_match.kwargs["event_id"]), name)
+
+
+def _get_active_credentials(request: HttpRequest) -> Credentials:
+    """Return the active key and the login. `?new` ignores the login, so that somebody else can respond."""
     key = cookies.get_key(request)
     address = get_client_address(request)
     if "new" in request.GET:
@@ -43,49 +53,88 @@ def get_credentials(request: HttpRequest) -> Credentials:
     )
 
 
+def get_sent_tab_name(request: HttpRequest) -> str | None:
+    """Return the parameter `as`, which event-tab.js adds to the links and forms of a poll."""
+    name = request.POST.get("as", request.GET.get("as"))
+    if name and name == request.GET.get("person"):  # scripts up to release 1.13 send the edited participant
+        return None
+    return name
+
+
+def get_tab_name(aggregate: EventAggregate, credentials: Credentials) -> str | None:
+    """Return the name by which a tab asks for these credentials again, or None if they identify nobody."""
+    event, participant = aggregate.event, _get_visitor(aggregate, credentials)
+    if not credentials.is_organizer(event):
+        return participant.name if participant else None
+    logged_in_participant = _get_visitor(aggregate, replace(credentials, key=None))
+    if participant is None or participant is logged_in_participant or event.is_organized_by(participant):
+        return ORGANIZER_NAME
+    return participant.name  # a guest has responded in the browser of a logged-in organizer
+
+
+def get_tab_names(request: HttpRequest, aggregate: EventAggregate) -> list[str]:
+    """Return the tab names of everyone for whom this browser can act."""
+    names = (get_tab_name(aggregate, credentials) for credentials in _get_all_credentials(request))
+    return [name for name in dict.fromkeys(names) if name is not None]
+
+
 def get_tab_credentials(request: HttpRequest, aggregate: EventAggregate, name: str | None) -> Credentials:
-    """Return the credentials of the participant whom a browser tab shows.
+    """Return the credentials of the person to whom a browser tab belongs.
 
-    All tabs share the active key, which changes if somebody else responds in this browser. A tab therefore sends the
-    `name` that it shows, which may be ORGANIZER_NAME. If `name` is None, the active key is used.
+    All tabs share the active key, which changes if somebody else responds in this browser. A tab therefore sends a
+    `name`, which selects one of the browser's keys or its login. If `name` is None, the active key is used.
+
+    If that person is gone, the tab belongs to nobody, and its next response creates a new participant.
     """
-    credentials = get_credentials(request)
-    active = credentials.get_own_participant(aggregate)
-    active_name = active.name if active else ORGANIZER_NAME
-    is_editing_by_name = "person" in request.GET
-    if name is None or name == active_name or is_editing_by_name:
+    if name is not None and (credentials := find_credentials(request, aggregate, name)):
         return credentials
-    keys_by_name = get_other_identities(request, aggregate, credentials.caller)
-    if name in keys_by_name:
-        return replace(credentials, key=keys_by_name[name])
-    if name == ORGANIZER_NAME or not active:
-        return credentials
-    was_renamed = active.former_name == aggregate.resolve_name(name)
-    if was_renamed:
-        return credentials
-    # The tab's participant was removed. Without a key, the tab's next response creates a new participant.
-    return Credentials(rate_limit_key=credentials.rate_limit_key)
+    active = _get_active_credentials(request)
+    if name is None:
+        return active
+    for credentials in (active, replace(active, key=None)):
+        if get_tab_name(aggregate, credentials) is None:
+            return credentials
+    return Credentials(rate_limit_key=active.rate_limit_key)
 
 
-def get_other_identities(
-    request: HttpRequest, aggregate: EventAggregate, caller: Caller | None
-) -> dict[str, str | None]:
+def find_credentials(request: HttpRequest, aggregate: EventAggregate, name: str) -> Credentials | None:
+    """Return the credentials that this browser has for a participant, even a renamed one, or for ORGANIZER_NAME."""
+    normalized_name = normalize_name(name)
+    renamed = None
+    for credentials in _get_all_credentials(request):
+        if name == ORGANIZER_NAME:
+            if get_tab_name(aggregate, credentials) == ORGANIZER_NAME:
+                return credentials
+        elif participant := _get_visitor(aggregate, credentials):
+            if normalize_name(participant.name) == normalized_name:
+                return credentials
+            if participant.former_name == aggregate.resolve_name(name):
+                renamed = renamed or credentials
+    return renamed
+
+
+def _get_all_credentials(request: HttpRequest) -> list[Credentials]:
+    """Return the login with each of the browser's keys, the active one first, and then with none."""
+    active = _get_active_credentials(request)
+    return [active, *(replace(active, key=key) for key in [*cookies.get_other_keys(request), None])]
+
+
+def _get_visitor(aggregate: EventAggregate, credentials: Credentials) -> Participant | None:
+    return credentials.get_own_participant(aggregate) or credentials.get_own_declined_participant(aggregate)
+
+
+def get_identities(request: HttpRequest, aggregate: EventAggregate) -> dict[str, str | None]:
     """Return the keys that the visitor can switch to, by participant name.
 
     A name can be ORGANIZER_NAME. The logged-in user needs no key, and has None.
     """
     keys_by_name: dict[str, str | None] = {}
-    for key in cookies.get_other_keys(request):
-        credentials = Credentials(key=key)
+    login = Credentials(caller=_get_active_credentials(request).caller)
+    for credentials in [*(Credentials(key=key) for key in cookies.get_all_keys(request)), login]:
         if participant := credentials.get_own_participant(aggregate):
-            keys_by_name.setdefault(participant.name, key)
+            keys_by_name.setdefault(participant.name, credentials.key)
         elif credentials.is_organizer(aggregate.event):
-            keys_by_name.setdefault(ORGANIZER_NAME, key)
-    login = Credentials(caller=caller)
-    if participant := login.get_own_participant(aggregate):
-        keys_by_name.setdefault(participant.name, None)
-    elif login.is_organizer(aggregate.event) and is_valid_key(aggregate, cookies.get_key(request)):
-        keys_by_name.setdefault(ORGANIZER_NAME, None)  # a guest has responded in the organizer's browser
+            keys_by_name.setdefault(ORGANIZER_NAME, credentials.key)
     return keys_by_name
 
 

@@ -62,13 +62,37 @@ def test_tab_uses_the_key_of_the_participant_whom_it_shows(poll: str) -> None:
         ("", "Dan", STRANGER, None),
         ("", "Clio", DAN, CLEO),
         ("", "", organizer_key, organizer_key),
-        ("", "", STRANGER, CLEO),
+        ("", "", STRANGER, None),
+        ("?person=Dan", "", organizer_key, organizer_key),
         ("?person=Dan", "Dan", DAN, CLEO),
     ):
-        request = RequestFactory().get(f"/{query}")
+        request = RequestFactory().get(f"/{query or '?'}&as={name}")
         request.COOKIES = dict(zip(KEY_COOKIES, (CLEO, other_key), strict=True))
 
-        assert authentication.get_tab_credentials(request, aggregate, name).key == expected_key, (query, name)
+        sent_name = authentication.get_sent_tab_name(request)
+
+        assert authentication.get_tab_credentials(request, aggregate, sent_name).key == expected_key, (query, name)
+
+
+def test_tab_never_acts_for_another_person_when_its_own_is_gone(poll: str, ann: str) -> None:
+    path = f"/event/{poll}"
+    participants.renew_participant_key(poll, "Dan", Credentials(renew_organizer_key(poll)))
+    for browser, name in (
+        (visit(CLEO, DAN), "Dan"),  # he has a new link
+        (visit(DAN, token=ann), "Dan"),
+        (visit(renew_organizer_key(poll), DAN), "Dan"),
+        (visit(CLEO), ""),  # the organizer has logged out
+    ):
+        page = browser.get(f"{path}?as={name}").context
+
+        assert (page["participant"], page["is_organizer"], page["tab_name"]) == (None, False, name)
+        assert page["other_identities"]
+
+
+def test_tab_of_a_logged_in_organizer_ignores_the_key_of_a_guest(poll: str, ann: str) -> None:
+    visit(CLEO, token=ann).post(f"/event/{poll}", {"as": "", "name": "Ann", "timezone": "UTC"})
+
+    assert set(store.get(poll).participants) == {"ann", "cleo", "dan"}
 
 
 def test_user_and_guest_take_turns_in_one_browser(poll: str, bob: str) -> None:
@@ -76,7 +100,7 @@ def test_user_and_guest_take_turns_in_one_browser(poll: str, bob: str) -> None:
     assert "Use my week" in browser.get(path).text
     browser.post(path, {"week": BOB, "timezone": "UTC"})
     assert f"{path}#" not in browser.get(path).text
-    assert browser.post(f"{path}/key")["Location"] == f"{path}?new"
+    assert browser.post(f"{path}/key")["Location"] == f"{path}?switched&new"
 
     browser.post(f"{path}/key", {"person": "Cleo"})
 
@@ -127,7 +151,7 @@ def test_guest_has_a_key_before_responding_but_cannot_subscribe_yet(poll: str) -
 
     assert browser.cookies[KEY_COOKIE].value
     assert browser.post(f"{path}/mail", {"email": BOB})["Location"] == path
-    assert browser.post(f"{path}/key")["Location"] == path
+    assert browser.post(f"{path}/key")["Location"] == f"{path}?switched"
 
 
 def test_key_opens_each_of_its_responses(poll: str) -> None:

@@ -52,7 +52,7 @@ class ManageParticipantsView(ConfirmView):
         if participant is None:  # the form was submitted twice
             return HttpResponseRedirect(f"{event_path(event.id)}#people")
         if not credentials.is_organizer(event):
-            credentials = authentication.get_tab_credentials(self.request, aggregate, name)
+            credentials = authentication.find_credentials(self.request, aggregate, name) or credentials
         if not credentials.is_participant(participant):
             require_organizer(self.request, event)
         if not self.is_confirmed("remove"):
@@ -113,7 +113,9 @@ class AbsenceView(ConfirmView):
 
     def post(self, request: HttpRequest, event_id: str) -> HttpResponse:
         name, aggregate = request.POST.get("person", ""), event_store.get(event_id)
-        credentials = authentication.get_tab_credentials(request, aggregate, name)
+        credentials = authentication.get_credentials(request)
+        if name:
+            credentials = authentication.find_credentials(request, aggregate, name) or credentials
         is_absent = "miss" in request.POST
         day = parse_series_date(request.POST.get("miss" if is_absent else "come", ""))
         try:
@@ -145,12 +147,12 @@ class SwitchParticipantView(EventPageView):
     def post(self, request: HttpRequest, event_id: str) -> HttpResponse:
         aggregate = event_store.get(event_id)
         caller = authentication.get_page_caller(request)
-        url = event_path(event_id)
+        url = f"{event_path(event_id)}?switched"  # tells the tab to leave its participant
         key: str | None
         if "key" in request.POST:
             key = _validate_personal_link(aggregate, request.POST["key"])
         else:
-            keys_by_name = authentication.get_other_identities(request, aggregate, caller)
+            keys_by_name = authentication.get_identities(request, aggregate)
             name = request.POST.get("person")
             if name in keys_by_name:
                 key = keys_by_name[name]
@@ -158,7 +160,7 @@ class SwitchParticipantView(EventPageView):
                 key = generate_key()
                 login = Credentials(caller=caller)
                 if login.get_own_participant(aggregate) or login.is_organizer(aggregate.event):
-                    url += "?new"  # otherwise the response would be that of the logged-in user
+                    url += "&new"  # otherwise the response would be that of the logged-in user
         response = HttpResponseRedirect(url)
         activate_key(request, response, aggregate.event, key, caller)
         return response

@@ -1,6 +1,8 @@
 // Autosaves a participant's response without reloading the page: two seconds after the last change, or immediately when
 // the page is hidden. The Save button is only needed to submit a response without any marked hour.
 
+import { addTabName, getTabName, setAddress, setTabName } from "./event-tab.js";
+
 const DEBOUNCE_MILLISECONDS = 2_000;
 const RETRY_SECONDS = 10;
 const TIMEOUT_MILLISECONDS = 30_000;
@@ -165,7 +167,9 @@ export function enableAutosave(form, afterSave) {
     for (const error of form.querySelectorAll("[role=alert], .errorlist")) error.remove();
     nameField.removeAttribute("aria-invalid");
     changedAt = performance.now();
-    if (/[?&](person|new)\b/.test(location.search)) history.replaceState(null, "", response.headers.get("Location"));
+    const savedUrl = new URL(response.headers.get("Location"), location);
+    setTabName(savedUrl.searchParams.get("as") ?? getTabName() ?? name);
+    if (/[?&](person|new)\b/.test(location.search)) setAddress(savedUrl);
     if (form.hasAttribute("data-unsaved")) return; // changed again during the request
     if (nameField.value.trim() === savedNameField.value) {
       showStatus(getSavedMessage());
@@ -240,8 +244,8 @@ export function enableAutosave(form, afterSave) {
     await pendingSave;
     if (form.hasAttribute("data-unsaved") && scheduleSave()) save();
     await pendingSave;
-    if (savedNameField.value) url.searchParams.set(url.searchParams.has("person") ? "person" : "as", savedNameField.value);
-    location.assign(url);
+    if (url.searchParams.has("person") && savedNameField.value) url.searchParams.set("person", savedNameField.value);
+    location.assign(addTabName(url));
   });
 
   // Drafts. Unsaved changes are kept in sessionStorage, because the browser's form restoration would turn partly marked

@@ -2,6 +2,7 @@
 
 import { enableAutosave } from "./event-response.js";
 import { renderGroup } from "./event-group.js";
+import { addTabName, claimTab, getTabName, setTabName } from "./event-tab.js";
 // Indirect dependencies. Importing them here lets the browser fetch all modules in parallel.
 import "../common/elements.js";
 import "./event-best.js";
@@ -56,14 +57,15 @@ async function refresh() {
   if (!version || version === eventData.version) return;
 
   const requestedAt = performance.now();
-  const url = new URL(location);
-  // In another tab of this browser, the time zone may have been switched, or another participant may have responded.
+  const requestedName = getTabName();
+  const url = addTabName(location);
+  // In another tab of this browser, the time zone may have been switched.
   url.searchParams.delete("clock");
   url.searchParams.set("timezone", eventData.timezone);
-  if (responseForm) url.searchParams.set("as", responseForm.elements.before.value);
   const pageResponse = await fetch(url).catch(() => null);
   if (!pageResponse?.ok) return;
   const newPage = new DOMParser().parseFromString(await pageResponse.text(), "text/html");
+  if (getTabName() === requestedName) setTabName(newPage.getElementById("event").dataset.tabName ?? null);
 
   const sections = [...newPage.querySelectorAll("[data-live]")].filter(({ id }) => document.getElementById(id));
   const idleSections = sections.filter(({ id }) => !isInUse(document.getElementById(id)));
@@ -81,17 +83,13 @@ async function refresh() {
   if (idleSections.some(({ id }) => id === "group")) renderGroup();
 }
 
-// The form now has the participant's name. Keep it out of the address, which the visitor may send to others.
-const pageUrl = new URL(location);
-if (pageUrl.searchParams.has("as")) {
-  pageUrl.searchParams.delete("as");
-  history.replaceState(null, "", pageUrl);
+let updateResponseForm = null;
+if (claimTab()) {
+  renderGroup();
+  const responseForm = document.getElementById("answer");
+  updateResponseForm = responseForm && enableAutosave(responseForm, refresh);
+  setInterval(refresh, POLL_MILLISECONDS);
+  document.addEventListener("visibilitychange", refresh);
+  // After Back, the browser restores the organizer's selections only at this point.
+  addEventListener("pageshow", () => { if ([...document.querySelectorAll("[data-kept] select")].some(isChanged)) renderGroup(); });
 }
-
-renderGroup();
-const responseForm = document.getElementById("answer");
-const updateResponseForm = responseForm && enableAutosave(responseForm, refresh);
-setInterval(refresh, POLL_MILLISECONDS);
-document.addEventListener("visibilitychange", refresh);
-// After Back, the browser restores the organizer's selections only at this point.
-addEventListener("pageshow", () => { if ([...document.querySelectorAll("[data-kept] select")].some(isChanged)) renderGroup(); });
