@@ -2,6 +2,7 @@
 
 from collections.abc import Sequence
 from datetime import date
+from urllib.parse import urlencode
 from zoneinfo import ZoneInfo
 
 from django.http import HttpRequest, HttpResponse, HttpResponseRedirect
@@ -28,6 +29,7 @@ from user_service.contrib.events.services.schedule import (
 from user_service.contrib.events.services.validation import check_within_hours
 from user_service.contrib.pages.authentication import get_credentials
 from user_service.contrib.pages.context.schedule import format_conflicts, format_dropped_meetings
+from user_service.contrib.pages.context.schedule_fields import get_typed_fields
 from user_service.contrib.pages.forms.schedule import parse_schedule_form, parse_series_date
 from user_service.contrib.pages.local_times import get_page_timezone
 from user_service.contrib.pages.paths import event_path, series_date_path
@@ -41,6 +43,15 @@ _RESTORE_ANYWAY = "restore"  # the same for a skipped date
 
 class ScheduleView(ConfirmView):
     """Set or remove the scheduled time, or skip a date of its series (`skip`) and restore it (`hold`)."""
+
+    def get_back_url(self) -> str:
+        return self._get_form_url() if get_typed_fields(self.request.POST) else super().get_back_url()
+
+    def _get_form_url(self) -> str:
+        """Return the URL of the form that was submitted, with what the organizer has entered."""
+        data = self.request.POST
+        query = urlencode({**get_typed_fields(data), "typed_in": data.get("timezone", "")})
+        return f"{event_path(self.kwargs['event_id'])}?another&{query}#agree"
 
     def post(self, request: HttpRequest, event_id: str) -> HttpResponse:
         aggregate = event_store.get(event_id)
@@ -86,7 +97,7 @@ class ScheduleView(ConfirmView):
             title = gettext("That’s outside the hours of this poll")
             text = gettext("You asked about other hours than %(time)s. Schedule it anyway?")
         text %= {"time": self._format_schedule(new_event)}
-        return self.render_confirmation(_build_conflict_confirmation(new_event, title, text))
+        return self.render_confirmation(_build_conflict_confirmation(self._get_form_url(), title, text))
 
     def _schedule_if_free(
         self, aggregate: EventAggregate, new_event: Event, if_free: ParticipantSelection
@@ -152,7 +163,7 @@ class ScheduleView(ConfirmView):
         ]
         alternative = format_meetings_value(new_event.occurrences, possible_meetings)
         return _build_conflict_confirmation(
-            new_event, gettext("Not everyone can come then"), format_truncated_list(lines), alternative
+            self._get_form_url(), gettext("Not everyone can come then"), format_truncated_list(lines), alternative
         )
 
     def _build_reschedule_confirmation(self, event: Event, new_event: Event, action: str) -> Confirmation:
@@ -193,14 +204,14 @@ def _build_restore_confirmation(event: Event, day: date, busy_names: Sequence[st
     )
 
 
-def _build_conflict_confirmation(event: Event, title: str, text: str, alternative_slot: str = "") -> Confirmation:
+def _build_conflict_confirmation(form_url: str, title: str, text: str, alternative_slot: str = "") -> Confirmation:
     return Confirmation(
         action=_SCHEDULE_ANYWAY,
         title=title,
         text=text,
         confirm_label=gettext("Schedule anyway"),
         cancel_label=gettext("Choose another time"),
-        cancel_url=f"{event_path(event.id)}?another#agree",
+        cancel_url=form_url,
         alternative_slot=alternative_slot,
     )
 

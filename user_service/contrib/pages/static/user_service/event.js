@@ -83,9 +83,22 @@ async function refresh() {
   if (idleSections.some(({ id }) => id === "group")) renderGroup();
 }
 
+/** Adds what the organizer has entered to a link that shows this page in another time zone. */
+function keepScheduleFields({ currentTarget: link }) {
+  const url = new URL(link.href);
+  const pageParams = new URLSearchParams(location.search);
+  for (const field of document.querySelectorAll("#agree [data-kept] :is(input, select)")) {
+    if (!isChanged(field) && !pageParams.has(field.name)) continue;
+    url.searchParams.set(field.name, field.value);
+    url.searchParams.set("typed_in", eventData.timezone);
+  }
+  link.href = url;
+}
+
 let updateResponseForm = null;
 if (claimTab()) {
   renderGroup();
+  document.getElementById("switch-timezone")?.addEventListener("click", keepScheduleFields);
   const responseForm = document.getElementById("answer");
   updateResponseForm = responseForm && enableAutosave(responseForm, refresh);
   setInterval(refresh, POLL_MILLISECONDS);

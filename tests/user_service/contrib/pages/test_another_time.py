@@ -1,0 +1,102 @@
+"""The initial values of the form behind "Choose another time". 8 January 2030 is a Tuesday."""
+
+import json
+import re
+from html import unescape
+from typing import Any
+
+import pytest
+from django.test import Client
+
+from common.contrib.pages.cookies import TIMEZONE_COOKIE
+from tests.support.event_pages import create, save
+from tests.support.pages import read_form
+
+FORTNIGHTLY = {"repeat": "fortnightly", "until": "2030-02-19"}
+
+
+@pytest.fixture
+def poll(visitor: Client, time_machine: Any) -> str:
+    time_machine.move_to("2029-12-20T12:00:00Z")
+    path = create(visitor, kind="weekdays", dates=[], weekdays=["tuesday"], start="09:00", end="17:00")
+    save(Client(), path, "Dora", "tuesday.09", "tuesday.10")
+    return path
+
+
+def submit(browser: Client, path: str, **typed: str) -> Any:
+    return browser.post(f"{path}/slot", read_form(browser.get(f"{path}?another")) | typed)
+
+
+def read_fields(browser: Client, url: str) -> Any:
+    [fields] = re.findall('data-fields="([^"]*)"', browser.get(url).text)
+    return json.loads(unescape(fields))
+
+
+def read_link(page: Any, text: str) -> str:
+    [url] = re.findall(rf'href="([^"]*)"[^>]*>{text}</a>', page.text)
+    return unescape(url)
+
+
+def test_unscheduled_poll_offers_a_weekly_series_from_tomorrow(visitor: Client, poll: str) -> None:
+    assert read_fields(visitor, poll) == {"repeat": "weekly", "first": "2029-12-21", "until": "2030-03-31"}
+
+
+@pytest.mark.parametrize(
+    ("repeat", "until"),
+    [("", "2030-04-30"), ("weekly", "2030-02-19"), ("fortnightly", "2030-02-19"), ("monthly", "2030-02-19")],
+)
+def test_form_starts_with_the_scheduled_meeting(visitor: Client, poll: str, repeat: str, until: str) -> None:
+    submit(visitor, poll, begin="2030-01-08T09:00", repeat=repeat, until="2030-02-19")
+
+    assert read_fields(visitor, f"{poll}?another") == {"repeat": repeat, "first": "2030-01-07", "until": until}
+
+
+def test_series_continues_in_the_week_of_its_next_meeting(visitor: Client, poll: str, time_machine: Any) -> None:
+    submit(visitor, poll, begin="2030-01-08T09:00", **FORTNIGHTLY)
+    time_machine.move_to("2030-01-10T12:00:00Z")
+    assert read_fields(visitor, f"{poll}?another") == FORTNIGHTLY | {"first": "2030-01-21"}
+
+    submit(visitor, poll, skip="2030-01-22")
+
+    assert read_fields(visitor, f"{poll}?another") == FORTNIGHTLY | {"first": "2030-02-04"}
+
+
+def test_last_date_is_in_the_time_zone_of_the_page(visitor: Client, poll: str) -> None:
+    submit(visitor, poll, begin="2030-01-08T09:00", **FORTNIGHTLY)
+    visitor.cookies[TIMEZONE_COOKIE] = "Pacific/Honolulu"
+
+    assert read_fields(visitor, f"{poll}?another")["until"] == "2030-02-18"
+
+
+def test_all_day_series_keeps_its_dates_in_every_time_zone(visitor: Client, poll: str) -> None:
+    path = create(visitor, kind="weekdays", dates=[], weekdays=["tuesday"], start="00:00", end="24:00", duration="1440")
+    save(Client(), path, "Dora", "tuesday.24")
+    visitor.cookies[TIMEZONE_COOKIE] = "Pacific/Honolulu"
+    assert submit(visitor, path, begin="2030-01-08", **FORTNIGHTLY).status_code == 302
+
+    assert read_fields(visitor, f"{path}?another") == FORTNIGHTLY | {"first": "2030-01-07"}
+
+
+@pytest.mark.parametrize(
+    ("begin", "link"),
+    [
+        ("2030-01-08T19:00", "Choose another time"),  # outside the hours
+        ("2030-01-08T14:00", "Choose another time"),  # Dora is not free
+        ("2030-03-05T09:00", "Go back"),  # after the last date
+    ],
+)
+def test_way_back_keeps_what_was_typed(visitor: Client, poll: str, begin: str, link: str) -> None:
+    typed = FORTNIGHTLY | {"begin": begin, "first": "2030-01-02"}
+
+    assert read_fields(visitor, read_link(submit(visitor, poll, **typed), link)) == typed
+
+
+def test_typed_series_has_the_same_meetings_in_another_time_zone(visitor: Client, poll: str) -> None:
+    fields = read_fields(visitor, f"{poll}?begin=2030-01-07T22:00&until=2030-02-18&typed_in=Pacific/Honolulu")
+
+    assert (fields["begin"], fields["until"]) == ("2030-01-08T09:00", "2030-02-19")
+
+
+@pytest.mark.parametrize("query", ["repeat=daily&begin=soon", "begin=2030-01-08T09:00&until=9999-12-31&typed_in=UTC"])
+def test_invalid_link_still_opens_the_form(visitor: Client, poll: str, query: str) -> None:
+    assert read_fields(visitor, f"{poll}?{query}")["repeat"] == "weekly"
