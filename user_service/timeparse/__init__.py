@@ -7,7 +7,7 @@ from operator import or_
 
 from common.domain import week
 from common.domain.week import DAYS
-from user_service.daygroups import Entry, Group, Part, Range, build_groups
+from user_service.timeparse.daygroups import Entry, Group, Part, Range, build_groups
 
 MIDNIGHT = week.format_time(week.QUARTERS_PER_DAY)  # 24:00
 
