@@ -1,36 +1,12 @@
-"""Decide which days of a typed week share their times, and which are days off. `timeparse` supplies the parts."""
+"""Decide which days of a typed week share their times, and which are days off."""
 
 from collections.abc import Collection, Iterator, Sequence
 from itertools import pairwise
 from typing import NamedTuple
 
 from common.domain.week import DAYS
-
-
-class Range(NamedTuple):
-    """A parsed range.
-
-    Attributes:
-        text: The range as it was typed.
-        start: The start, as HH:MM.
-        end: The end, as HH:MM.
-        is_explicit: Whether the half of the day is clear, from am or pm, a leading zero, or `has_24_hour_time`.
-        has_24_hour_time: Whether the end was typed as 13:00 or later, or as midnight on a 24-hour clock.
-        has_equal_times: Whether it was typed as 00:00-00:00, which some products write for a day off.
-    """
-
-    text: str
-    start: str
-    end: str
-    is_explicit: bool
-    has_24_hour_time: bool
-    has_equal_times: bool
-
-    @property
-    def minutes(self) -> int:
-        """A bitmask with one bit for each minute of the day."""
-        start, end = (int(time[:2]) * 60 + int(time[3:]) for time in (self.start, self.end))
-        return (1 << end) - (1 << start)
+from user_service.timeparse.parts import Entry
+from user_service.timeparse.ranges import Range
 
 
 class Group(NamedTuple):
@@ -38,38 +14,6 @@ class Group(NamedTuple):
 
     days: list[str]
     ranges: list[Range]
-
-
-class Part(NamedTuple):
-    """The text between two separators: days, times, or both.
-
-    Attributes:
-        separator: The separators before the part, without spaces.
-        is_label: Whether a colon or a dash follows the days, which ends a list of days.
-        is_off: Whether it has a word such as "off" in place of a range.
-    """
-
-    text: str
-    separator: str
-    days: list[str]
-    range: Range | None
-    is_label: bool
-    is_off: bool
-
-    @property
-    def has_times(self) -> bool:
-        return self.is_off or self.range is not None
-
-    @property
-    def starts_line(self) -> bool:
-        return "\n" in self.separator
-
-    @property
-    def starts_sentence(self) -> bool:
-        return self.starts_line or ";" in self.separator
-
-
-Entry = list[Part]  # consecutive days, and the times that follow them, if any
 
 
 def build_groups(entries: Sequence[Entry]) -> tuple[list[Group], list[str]]:

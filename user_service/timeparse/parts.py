@@ -1,0 +1,139 @@
+"""Split a typed text into parts, each with days, times or both."""
+
+import re
+from collections.abc import Iterator
+from typing import NamedTuple
+
+from common.domain.week import DAYS
+from user_service.timeparse.ranges import TIME_PATTERN, Range, build_syntax_error, parse_range
+
+_OFF_PATTERN = r"(?:none|off|closed)\b"
+_DAY_PATTERN = rf"(?!{_OFF_PATTERN})([a-z]+)(?![a-z])\.?"
+# Three groups: the first day, the last day, and the colon or dash after them.
+_DAYS_PATTERN = rf"{_DAY_PATTERN}(?:-{_DAY_PATTERN})?( ?:-*|-+)?"
+_HYPHEN_PATTERN = r"[-\u2010-\u2015\u2212]"
+# The words are English, German, French and Spanish.
+_DASH_PATTERN = rf"(?:{_HYPHEN_PATTERN}|\b(?:to|through|thru|until|bis|à|hasta|a(?=\s+\d))\b)"
+_PART = re.compile(
+    rf"(?:{_DAYS_PATTERN})?\s*(?:({_OFF_PATTERN})|{TIME_PATTERN}-{TIME_PATTERN})?", re.ASCII | re.IGNORECASE
+)
+# A dash joins lines, unless it ends one before the next day, as in "Tue -".
+# The lookbehind tries a run of whitespace only once, from its start. Otherwise the time would grow with its square.
+_DASH = re.compile(rf"(?:(?<!\s)\s+)?(?:{_HYPHEN_PATTERN}(?= *\n\s*[a-z])|{_DASH_PATTERN}\s*)", re.IGNORECASE)
+_BULLET = re.compile(
+    rf"^ *(?:[*+•·◦▪●]|\d[.)](?= +[a-z]{{2}})|{_HYPHEN_PATTERN}(?= *{TIME_PATTERN} ?{_DASH_PATTERN}))(?= *\w)",
+    re.IGNORECASE,
+)
+_HYPHEN_BEFORE_DAY = re.compile(rf"^ *{_HYPHEN_PATTERN}(?= *[a-z])", re.IGNORECASE | re.MULTILINE)
+_HYPHEN_LIST = re.compile(rf"(?:^|(?:[\d:]|[ap]m) *\n\s*){_HYPHEN_PATTERN} *[a-z]", re.IGNORECASE)
+_WRAPPED_DAYS = re.compile(
+    rf"{_DAY_PATTERN} *{_HYPHEN_PATTERN}\n{_DAY_PATTERN}(?![. ]*{_HYPHEN_PATTERN})", re.IGNORECASE
+)
+_SEPARATOR = re.compile(r"([,;&\n]|/(?= *[a-z]{2})|\b(?:and|und|et|y|from|von|de)\b)", re.IGNORECASE)
+_UNICODE_SPACE = re.compile(r"[^\S\n]+")  # includes the no-break spaces that browsers and spreadsheets put before "AM"
+_DAY_SETS = {"weekday": DAYS[:5], "weekend": DAYS[5:]}
+
+
+class Part(NamedTuple):
+    """The text between two separators: days, times, or both.
+
+    Attributes:
+        separator: The separators before the part, without spaces.
+        is_label: Whether a colon or a dash follows the days, which ends a list of days.
+        is_off: Whether it has a word such as "off" in place of a range.
+    """
+
+    text: str
+    separator: str
+    days: list[str]
+    range: Range | None
+    is_label: bool
+    is_off: bool
+
+    @property
+    def has_times(self) -> bool:
+        return self.is_off or self.range is not None
+
+    @property
+    def starts_line(self) -> bool:
+        return "\n" in self.separator
+
+    @property
+    def starts_sentence(self) -> bool:
+        return self.starts_line or ";" in self.separator
+
+
+Entry = list[Part]  # consecutive days, and the times that follow them, if any
+
+
+def parse_entries(text: str) -> list[Entry]:
+    entries: list[Entry] = []
+    previous = None
+    for part in parse_parts(text):
+        if previous and (days := _find_wrapped_days(previous, part, is_first=len(entries) == 1)):
+            entries[-1][-1] = previous._replace(days=days)
+        elif part.days:
+            if previous is None or previous.has_times or previous.is_label:  # otherwise a list of days continues
+                entries.append([])
+        elif previous is None or previous.is_off or (part.is_off and previous.range):
+            raise ValueError(f"{part.text!r} has no days.")
+        entries[-1].append(part)
+        previous = part
+    if previous and not previous.has_times:
+        stands_alone = previous.is_label or entries[-1][0].starts_sentence  # unlike in "Mon 9-17 and Tue"
+        if not stands_alone or not any(entry[-1].has_times for entry in entries):
+            raise ValueError(f"{previous.text!r} has no times.")
+    return entries
+
+
+def _find_wrapped_days(previous: Part, part: Part, *, is_first: bool) -> list[str]:
+    """Return the days of "Mon -" above "Fri 9-17". Above Tuesday, or alone on a later line, it is a blank day."""
+    is_range = len(previous.days) == len(part.days) == 1 and _WRAPPED_DAYS.match(f"{previous.text}\n{part.text}")
+    if not is_range or not part.starts_line or part.is_off or (previous.starts_line and not is_first):
+        return []
+    days = _expand_days(previous.days[0], part.days[0])
+    return days if len(days) > 2 else []
+
+
+def parse_parts(text: str) -> Iterator[Part]:
+    for separator, part in _split(text):
+        match = _PART.fullmatch(_DASH.sub("-", part))
+        if match is None:
+            raise build_syntax_error(part)
+        first_day, last_day, label_mark, off_word, *times = match.groups()
+        days = _expand_days(first_day, last_day) if first_day else []
+        time_range = parse_range(part, times) if any(times) else None
+        yield Part(part, separator, days, time_range, is_label=bool(label_mark), is_off=bool(off_word))
+
+
+def _split(text: str) -> Iterator[tuple[str, str]]:
+    """Yield the separators before each part, and the part as it was typed, without its bullet."""
+    lines = _UNICODE_SPACE.sub(" ", text).split("\n")
+    text = "\n".join(_BULLET.sub("", line) for line in lines).strip()
+    if _HYPHEN_LIST.search(text):  # outside a list, "- Fri" continues the line before it
+        text = _HYPHEN_BEFORE_DAY.sub("", text)
+    text = _DASH.sub(lambda dash: dash[0].replace("\n", " "), text)
+    pieces = ["", *_SEPARATOR.split(text)]
+    separators = []
+    for separator, part in zip(pieces[::2], pieces[1::2], strict=True):
+        separators.append(separator)
+        if part.strip():
+            yield "".join(separators), part.strip()
+            separators.clear()
+
+
+def _expand_days(first: str, last: str | None) -> list[str]:
+    """Return the days from `first` through `last`. The range can wrap around, as in Fri-Mon."""
+    if not last and (days := _DAY_SETS.get(first.lower().removesuffix("s"))):
+        return list(days)
+    start = _parse_day(first)
+    length = (_parse_day(last or first) - start) % len(DAYS) + 1
+    return [DAYS[(start + offset) % len(DAYS)] for offset in range(length)]
+
+
+def _parse_day(word: str) -> int:
+    """Return the index of a weekday. It can be plural, or abbreviated to two letters or more."""
+    matches = [index for index, day in enumerate(DAYS) if day.startswith(word.lower().removesuffix("s"))]
+    if len(word) < 2 or len(matches) != 1:
+        raise ValueError(f"{word!r} is no day.")
+    return matches[0]
