@@ -88,7 +88,17 @@ def test_several_days_can_have_the_same_times(text: str, expected: list[tuple[st
 @pytest.mark.parametrize(
     ("text", "message"),
     [
-        ("Mon 9-5", "'Mon 9-5' ends before it starts. Write 17:00 or 5pm"),
+        ("Mon 09:00-05:00", "'Mon 09:00-05:00' ends before it starts. Write 17:00 or 5pm"),
+        ("Mon 9-05", "'Mon 9-05' ends before it starts."),
+        ("Mon 22-6", "'Mon 22-6' ends before it starts."),
+        ("Mon 17-8", "'Mon 17-8' ends before it starts."),
+        ("Mon 18:00-7:00", "'Mon 18:00-7:00' ends before it starts."),
+        ("Mon 10pm-2", "'Mon 10pm-2' ends before it starts."),
+        ("Mon 9am-5am", "'Mon 9am-5am' ends before it starts."),
+        ("Mon 12-2am", "'Mon 12-2am' ends before it starts."),
+        ("Mon 1-5", "'Mon 1-5' could be before or after noon."),
+        ("Mon 9-1, 2-6", "'2-6' could be before or after noon."),
+        ("Mon 6-8pm, 9-11", "'9-11' could be before or after noon."),
         ("Mon 22:00-02:00", "A night needs two ranges: until 24:00, and from 00:00 on the next day."),
         ("Mon-Fri 9-12, 1-5", "'1-5' could be before or after noon. Write 13:00-17:00 or 1pm-5pm"),
         ("Mon 9-12, 7-9", "'7-9' could be before or after noon."),
@@ -98,8 +108,8 @@ def test_several_days_can_have_the_same_times(text: str, expected: list[tuple[st
         ("Mon 9-12, 5-11", "'5-11' could be before or after noon."),
         ("Mon 13-17; Tue 1-5", "'Tue 1-5' could be before or after noon."),
         ("Mon 9 a", "Cannot read 'Mon 9 a'."),
-        ("Mon-Fri 9-5pm", "'Mon-Fri 9-5pm' has am or pm on only one time. Add it to both, as in 9am-5pm."),
-        ("Mon 8am-10", "'Mon 8am-10' has am or pm on only one time."),
+        ("Mon-Fri 09-5pm", "'Mon-Fri 09-5pm' has am or pm on only one time. Add it to both, as in 9am-5pm."),
+        ("Mon 8am-17", "'Mon 8am-17' has am or pm on only one time."),
         ("9-17", "'9-17' has no days."),
         ("Monday", "'Monday' has no times."),
         ("Mon:\nTue:", "'Tue:' has no times."),
@@ -121,10 +131,60 @@ def test_ambiguous_times_are_errors(text: str, message: str) -> None:
 
 
 @pytest.mark.parametrize(
+    ("times", "plain_times", "has_warning"),
+    [
+        ("6-8 PM", "18:00-20:00", False),
+        ("11-2pm", "11:00-14:00", False),
+        ("9-5pm", "09:00-17:00", False),
+        ("9am-5", "09:00-17:00", False),
+        ("7-10am", "07:00-10:00", False),
+        ("8am-10", "08:00-10:00", False),
+        ("7pm-12", "19:00-24:00", False),
+        ("12-1:30pm", "12:00-13:30", False),
+        ("9-5", "09:00-17:00", True),
+        ("8:30-4:30", "08:30-16:30", True),
+        ("10-2", "10:00-14:00", True),
+        ("12-4", "12:00-16:00", True),
+        ("12:30-1", "12:30-13:00", True),
+        ("9-9", "09:00-21:00", True),
+        ("5-1", "05:00-13:00", True),
+        ("9-12am", "21:00-24:00", True),
+    ],
+)
+def test_time_without_am_or_pm_gives_the_shortest_range(times, plain_times, has_warning):
+    assert_week(f"Mon {times}", f"Mon {plain_times}", *[f"'Mon {times}' is read as {plain_times}"] * has_warning)
+
+
+def test_range_across_noon_has_one_reading_after_later_hours():
+    assert_week("Mon 2-4pm, 11-12:30", "Mon 14-16, 11:00-12:30")
+
+
+@pytest.mark.parametrize(
+    ("times", "plain_times", "has_warning"),
+    [
+        ("12am-3pm", "00:00-15:00", True),
+        ("12:30am-3pm", "00:30-15:00", True),
+        ("12am-3", "00:00-03:00", True),
+        ("10am-12am", "10:00-24:00", True),
+        ("7pm-12am", "19:00-24:00", False),
+        ("12pm-12am", "12:00-24:00", False),
+        ("12am-12pm", "00:00-12:00", False),
+        ("12am-6am", "00:00-06:00", False),
+    ],
+)
+def test_12am_gets_a_warning_if_it_could_mean_noon(times, plain_times, has_warning):
+    warnings = []
+
+    assert parse_times(times, warn=warnings.append) == parse_times(plain_times)
+    assert warnings == [f"'{times}' is read as {plain_times}. For noon, write 12pm."] * has_warning
+
+
+@pytest.mark.parametrize(
     ("times", "start", "end", "has_warning"),
     [
         ("5:30-11:30", "05:30", "11:30", True),
         ("4-12", "04:00", "12:00", True),
+        ("4-12:30", "04:00", "12:30", True),
         ("5-10", "05:00", "10:00", True),
         ("04-12", "04:00", "12:00", False),
         ("5-13", "05:00", "13:00", False),
@@ -273,6 +333,11 @@ def test_blank_day_that_could_start_a_list_shares_its_hours_with_a_warning(text:
         ("1. Mon 9-12\n2) Wed 14-16", "Mon 9-12; Wed 14-16"),
         ("Mon:\n- 9-12\n- 14-16", "Mon 9-12, 14-16"),
         ("Sat 00:00-24:00; Sun 20-0", "Sat 0-24; Sun 20-24"),
+        ("daily 9-17", "Mon-Sun 9-17"),
+        ("Every day: 9am-5pm; Sun off", "Mon-Sat 9-17"),
+        ("everyday from 9 to 17", "Mon-Sun 9-17"),
+        ("Mon to Thu 10 to 12", "Mon-Thu 10-12"),
+        ("1. Mon 9-12\n2. Sat 9-12", "Mon, Sat 9-12"),
     ],
 )
 def test_ordinary_week_is_read_without_a_warning(text: str, plain_text: str) -> None:
@@ -305,6 +370,17 @@ def test_ordinary_week_is_read_without_a_warning(text: str, plain_text: str) -> 
         ("Mon -\nWed - 9-17", "Wed 9-17", "A day without times is read as a day off: Monday"),
         ("Sat -\nweekdays 9-17", "Mon-Fri 9-17", "A day without times is read as a day off: Saturday"),
         ("Mon 9-17\nTue -\nThu 9-17", "Mon, Thu 9-17", "A day without times is read as a day off: Tuesday"),
+        ("Wed 9-17; Wed off", "Wed 9-17", "A day off that also has hours keeps them: Wednesday"),
+        ("Tue 10am-12am, 7pm-9pm", "Tue 10-24, 19-21", "'Tue 10am-12am' is read as 10:00-24:00"),
+        ("Mo-To 10-12", "Mon 10-12", "'Mo-To 10-12' has no day after 'to'"),
+        ("Mo \u2013 to\n10-12", "Mon 10-12", "'Mo \u2013 to 10-12' has no day after 'to'"),
+        ("Mo-To, 10-12; Fr 10-11", "Mon 10-12; Fri 10-11", "'Mo-To' has no day after 'to'"),
+        ("1. Sa 9-12", "Sat 9-12", "The number 1 is ignored, so its line applies to every week"),
+        (
+            "Mo-Fr 9-17\n3. Sa 9-12",
+            "Mon-Fri 9-17; Sat 9-12",
+            "The number 3 is ignored, so its line applies to every week",
+        ),
         ("Tue: none", "", "The text has only days off, so the user is never available"),
     ],
 )

@@ -5,13 +5,16 @@ A text goes through these modules:
 1. `parts` splits it, and reads the days of each part. `ranges` reads its times.
 2. `daygroups` decides which days share their times, and which are days off.
 3. `intervals` combines the hours of each day.
+
+The grammar is closed: every further spelling would make these rules harder to change, and could alter how a released
+text is read.
 """
 
 from collections.abc import Callable
 
 from user_service.timeparse.daygroups import Group, build_groups
 from user_service.timeparse.intervals import build_intervals
-from user_service.timeparse.parts import parse_entries, parse_parts
+from user_service.timeparse.parts import find_ignored_words, parse_entries, parse_parts
 from user_service.timeparse.ranges import MIDNIGHT, AmbiguousRangeError, build_syntax_error, normalize_time
 
 __all__ = ["MIDNIGHT", "AmbiguousRangeError", "normalize_time", "parse_ranges", "parse_times"]
@@ -28,10 +31,11 @@ def parse_ranges(text: str, warn: Callable[[str], None] | None = None) -> list[d
     Raises:
         ValueError: With a message for the user.
     """
-    groups, warnings = build_groups(parse_entries(text))
+    entries = parse_entries(text)
+    groups, warnings = build_groups(entries)
     intervals = build_intervals(groups, warn)
     if warn:
-        for warning in warnings:
+        for warning in (*warnings, *find_ignored_words(text, entries)):
             warn(warning)
     return intervals
 

@@ -7,14 +7,14 @@ from operator import or_
 from user_service.timeparse.daygroups import Group
 from user_service.timeparse.ranges import EARLIEST_USUAL_START, Range, check_half_of_day
 
-_NOON = "12:00"
-
 
 def build_intervals(groups: Sequence[Group], warn: Callable[[str], None] | None) -> list[dict[str, str]]:
     for group in groups:
         check_half_of_day(group.ranges)
     first_groups = _find_first_groups(groups, warn)
     if warn:
+        for time_range in (time_range for group in groups for time_range in group.ranges if time_range.warning):
+            warn(time_range.warning)
         for guess in _find_possible_afternoons(groups, first_groups):
             warn(f"{guess.text!r} is read as {guess.start}-{guess.end}. For the afternoon, add pm.")
     return [
@@ -64,8 +64,8 @@ def _find_possible_afternoons(groups: Sequence[Group], first_groups: Mapping[str
         has_24_hour_time = any(time_range.has_24_hour_time for time_range in group.ranges)
         for time_range in group.ranges:
             start = time_range.start
-            is_early_shift = start < EARLIEST_USUAL_START and not has_24_hour_time
-            steps_back = time_range.end <= _NOON and any(start < latest_starts.get(day, start) for day in days)
-            if not time_range.is_explicit and (is_early_shift or steps_back):
+            is_early_shift = start < EARLIEST_USUAL_START and not time_range.is_explicit and not has_24_hour_time
+            steps_back = any(start < latest_starts.get(day, start) for day in days)
+            if is_early_shift or (steps_back and time_range.could_be_afternoon):
                 yield time_range
             latest_starts.update({day: max(start, latest_starts.get(day, start)) for day in days})

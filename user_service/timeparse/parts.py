@@ -1,7 +1,7 @@
 """Split a typed text into parts, each with days, times or both."""
 
 import re
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
 from common.domain.week import DAYS
@@ -31,7 +31,10 @@ _WRAPPED_DAYS = re.compile(
 )
 _SEPARATOR = re.compile(r"([,;&\n]|/(?= *[a-z]{2})|\b(?:and|und|et|y|from|von|de)\b)", re.IGNORECASE)
 _UNICODE_SPACE = re.compile(r"[^\S\n]+")  # includes the no-break spaces that browsers and spreadsheets put before "AM"
-_DAY_SETS = {"weekday": DAYS[:5], "weekend": DAYS[5:]}
+_EVERY_DAY = re.compile(r"\bevery ?day\b", re.IGNORECASE)
+_DAY_SETS = {"daily": DAYS, "weekday": DAYS[:5], "weekend": DAYS[5:]}
+_TO_AFTER_DAYS = re.compile(rf"\D*\bto\b\W*(?:\d|{_OFF_PATTERN}|$)", re.IGNORECASE)
+_LINE_NUMBER = re.compile(r"^[^\S\n]*(\d)([.)])\s+[a-z]{2}", re.IGNORECASE | re.MULTILINE)
 
 
 class Part(NamedTuple):
@@ -95,9 +98,19 @@ def _find_wrapped_days(previous: Part, part: Part, *, is_first: bool) -> list[st
     return days if len(days) > 2 else []
 
 
+def find_ignored_words(text: str, entries: Sequence[Entry]) -> Iterator[str]:
+    """Yield a warning for each word that is read as punctuation, but may have been meant to select days."""
+    for part in (part for entry in entries for part in entry):
+        if part.days and _TO_AFTER_DAYS.match(part.text):  # Danish and Norwegian abbreviate Thursday to "To"
+            yield f"{part.text!r} has no day after 'to'. For Thursday, write Thu."
+    match _LINE_NUMBER.findall(text):
+        case [(number, ".")]:  # "1. Sa" is the first Saturday of a month, unless other numbers make it a list
+            yield f"The number {number} is ignored, so its line applies to every week. For single dates, use overrides."
+
+
 def parse_parts(text: str) -> Iterator[Part]:
     for separator, part in _split(text):
-        match = _PART.fullmatch(_DASH.sub("-", part))
+        match = _PART.fullmatch(_DASH.sub("-", _EVERY_DAY.sub("daily", part)))
         if match is None:
             raise build_syntax_error(part)
         first_day, last_day, label_mark, off_word, *times = match.groups()

@@ -127,7 +127,7 @@ def test_form_accepts_the_response_to_get(client: APIClient) -> None:
 @pytest.mark.parametrize(
     ("text", "message"),
     [
-        ("Mon-Fri 9-5", "ends before it starts"),
+        ("Mon-Fri 22-6", "ends before it starts"),
         ("Mon-Fri 9:10-17", "quarter"),
         ("<b>always</b>", "Use a format such as: Mon-Fri 9-17"),
         ("Mon-Sun " + "9-10," * 200, "1000"),

@@ -404,7 +404,7 @@ def test_early_shift_is_imported_with_a_warning(import_lines, client):
     assert get_intervals(client, "bob@example.org") == [{"day": "monday", "start": "05:30", "end": "11:30"}]
 
 
-@pytest.mark.parametrize("cell", ["flexible", "Mon 9-5", "Mon 9:10-12"])
+@pytest.mark.parametrize("cell", ["flexible", "Mon 1-5", "Mon 9:10-12"])
 def test_unreadable_availability_is_a_warning_and_keeps_the_stored_week(import_lines, client, ann, cell):
     rows = ["Bob,bob@example.org,Tue 9-12", f"Cyd,cyd@example.org,{cell}", f"Ann,ann@example.org,{cell}"]
 

@@ -145,7 +145,7 @@ def test_today_depends_on_the_time_zone_of_the_user(visitor: Client, client: API
         ({"choice": "times"}, "times", "Enter when you’re free"),
         ({"choice": "times", "times": "9 to 12 to 14"}, "times", "Cannot read '9 to 12 to 14'. Write a range such as"),
         ({"choice": "times", "times": "9:10 to 12"}, "times", "Write a quarter of an hour between 00:00 and 24:00"),
-        ({"choice": "times", "times": "12 to 9"}, "times", "'12 to 9' ends before it starts."),
+        ({"choice": "times", "times": "22 to 6"}, "times", "'22 to 6' ends before it starts."),
         ({"choice": "times", "times": "9-12," * 101}, "times", "at most 500 characters"),
         ({"times": "9 to 12"}, "choice", "choose “Free only at these times”"),
         ({"choice": "asleep"}, "choice", "Select a valid choice."),
@@ -271,10 +271,28 @@ def test_page_warns_that_a_change_may_be_saved_after_a_redis_timeout() -> None:
     assert "It may have been saved. Reload the page to see. What you entered is still here." in saved.text
 
 
-@pytest.mark.parametrize(("times", "is_guess"), [("9-13, 2-6", True), ("9-13, 2pm-6pm", False)])
-def test_hours_that_could_be_an_afternoon_get_a_warning(times: str, is_guess: bool) -> None:
+@pytest.mark.parametrize(
+    ("times", "reading"),
+    [
+        ("9-13, 2-6", "02:00 to 06:00, 09:00 to 13:00"),
+        ("9-5", "09:00 to 17:00"),
+        ("12am-3pm", "00:00 to 15:00"),
+        ("9-13, 2pm-6pm", None),
+    ],
+)
+def test_guessed_times_are_shown_as_they_were_read(times: str, reading: str | None) -> None:
     visitor = Client()
+    save(visitor, first=day(0), choice="times", times="10-11")
 
-    saved = save(visitor, first=day(0), choice="times", times=times)
+    saved = save(visitor, first=day(1), last=day(2), choice="times", times=times)
 
-    assert ("If you meant the afternoon" in visitor.get(saved["Location"]).text) is is_guess
+    shown = re.findall(r"Your times were read as <b>(.+?)</b>", visitor.get(saved["Location"]).text)
+    assert shown == ([reading] if reading else [])
+
+
+@pytest.mark.parametrize("query", ["guessed", "guessed=soon", f"guessed={day(0)}"], ids=["empty", "text", "date"])
+def test_link_to_a_guess_that_is_not_stored_shows_no_reading(query: str) -> None:
+    page = Client().get(f"{PAGE}?{query}")
+
+    assert page.status_code == HTTPStatus.OK
+    assert "were read as" not in page.text

@@ -101,7 +101,7 @@ def _select_fields(columns: list[Column], person: Person, names: list[Name]) -> 
 
 
 def _looks_like_intervals(value: str) -> bool:
-    """Also accept an ambiguous range such as "9-5", so that its row gets a warning."""
+    """Also accept an ambiguous range such as "1-5", so that its row gets a warning."""
     try:
         return bool(parse_ranges(value))
     except ValueError as exc:

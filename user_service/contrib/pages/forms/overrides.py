@@ -1,6 +1,7 @@
 """The forms that set and remove date overrides."""
 
 from collections.abc import Callable
+from datetime import date
 
 from django import forms
 from django.utils.translation import gettext, gettext_lazy
@@ -28,7 +29,7 @@ class OverridesForm(SerializerForm):
     version = forms.CharField(required=False)  # the ETag of the overrides when the page was rendered
 
     edit: Callable[[Overrides], Overrides]
-    has_guessed_times = False  # some were read as morning hours, but could be an afternoon
+    guessed_date: date | None = None  # the first of the dates, if their times could have meant other hours
 
     def check_version(self, stored: User) -> None:
         """Raise PreconditionFailed if the overrides have changed since the page was rendered.
@@ -88,7 +89,6 @@ class SetOverridesForm(OverridesForm):
         except ValueError as exc:
             self.add_error("times", str(exc))
             return
-        self.has_guessed_times = bool(guesses)
         if choice == CUSTOM_TIMES and not intervals:
             self.add_error("times", gettext("Enter when you’re free, such as 09:00 to 12:00."))
 
@@ -96,6 +96,7 @@ class SetOverridesForm(OverridesForm):
         values = self.validate_with(OverrideRangeInputSerializer, api_data)
         if not values:
             return
+        self.guessed_date = values["from"] if guesses else None
         if choice == USUAL_WEEK:
             self.edit = build_range_removal(values["from"], values["to"])
         else:
