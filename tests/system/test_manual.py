@@ -33,7 +33,7 @@ def test_index_groups_the_pages(system: System) -> None:
     assert groups["Core"][:2] == ["Users", "Access"]
     assert {"Bookings", "Pages"} < set(groups["Optional apps"])
     assert {"Upgrading", "Storage and backups", "Administering users"} < set(groups["Operating"])
-    assert groups["Contributing"][1:] == ["Upgrading Django or REST framework"]
+    assert groups["Contributing"][1:] == ["Upgrading Django, REST framework or gunicorn"]
 
 
 @pytest.mark.parametrize("path", ["/manual", "/manual/common/api"])
