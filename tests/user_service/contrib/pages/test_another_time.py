@@ -1,6 +1,5 @@
 """The initial values of the form behind "Choose another time". 8 January 2030 is a Tuesday."""
 
-import json
 import re
 from html import unescape
 from typing import Any
@@ -28,8 +27,9 @@ def submit(browser: Client, path: str, **typed: str) -> Any:
 
 
 def read_fields(browser: Client, url: str) -> Any:
-    [fields] = re.findall('data-fields="([^"]*)"', browser.get(url).text)
-    return json.loads(unescape(fields))
+    """Return what the form sends without JavaScript. `begin` is omitted while it is empty."""
+    form = {name: values[0] for name, values in read_form(browser.get(url)).items()}
+    return {name: form[name] for name in ("repeat", "first", "until", "begin") if name != "begin" or form[name]}
 
 
 def read_link(page: Any, text: str) -> str:

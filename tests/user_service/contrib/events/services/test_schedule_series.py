@@ -238,7 +238,7 @@ def test_event_on_weekdays_can_repeat(organizer: Client, guest: Client, time_mac
     scheduled = organizer.post(f"{path}/slot", read_form(confirmation))
 
     assert "Until: A series needs its last date." in endless
-    assert f'<a class="button" href="{path}">Go back</a>' in endless
+    assert f'<a class="button" href="{path}?another&amp;repeat=weekly' in endless
     assert "Without Ben: Tue 12 Mar, Tue 19 Mar," in confirmation.content.decode()
     assert "The last date must be after the start" in rejected.content.decode()
     assert scheduled.status_code == 302

@@ -114,21 +114,8 @@ async function loadSection(id, render, buildUrl = (url) => url) {
   if (container.dataset.asked === url) container.replaceChildren(...nodes); // unless a newer request has started
 }
 
-/** Gives each field its initial value once. The fields stay when their section is replaced. */
-function fillScheduleForm(form) {
-  for (const [name, value] of Object.entries(JSON.parse(document.getElementById("group").dataset.fields))) {
-    const field = form.elements[name];
-    if (!field || field.dataset.filled) continue;
-    field.dataset.filled = "true";
-    if (field.options) for (const option of field.options) option.defaultSelected = option.value === value;
-    else field.defaultValue = value;
-    if (name === "begin" && value) field.closest("details").open = true;
-  }
-}
-
 export function renderGroup() {
   const scheduleForm = document.getElementById("agree");
-  if (scheduleForm) fillScheduleForm(scheduleForm);
   const loadSuggestions = () => {
     const repeat = scheduleForm?.elements.repeat;
     // The recurrence also applies to a time that the organizer enters by hand.
