@@ -93,9 +93,9 @@ def test_several_days_can_have_the_same_times(text: str, expected: list[tuple[st
         ("Mon 22-6", "'Mon 22-6' ends before it starts."),
         ("Mon 17-8", "'Mon 17-8' ends before it starts."),
         ("Mon 18:00-7:00", "'Mon 18:00-7:00' ends before it starts."),
-        ("Mon 10pm-2", "'Mon 10pm-2' ends before it starts."),
+        ("Mon 10pm-2", "'Mon 10pm-2' has am or pm on only one time."),
         ("Mon 9am-5am", "'Mon 9am-5am' ends before it starts."),
-        ("Mon 12-2am", "'Mon 12-2am' ends before it starts."),
+        ("Mon 12-2am", "'Mon 12-2am' has am or pm on only one time."),
         ("Mon 1-5", "'Mon 1-5' could be before or after noon."),
         ("Mon 9-1, 2-6", "'2-6' could be before or after noon."),
         ("Mon 6-8pm, 9-11", "'9-11' could be before or after noon."),
@@ -386,6 +386,12 @@ def test_ordinary_week_is_read_without_a_warning(text: str, plain_text: str) -> 
 )
 def test_week_that_may_mean_something_else_gets_a_warning(text: str, plain_text: str, warning: str) -> None:
     assert_week(text, plain_text, warning)
+
+
+def test_numbers_with_a_gap_are_no_list() -> None:
+    warnings = [f"The number {number} is ignored, so its line applies to every week" for number in (1, 3)]
+
+    assert_week("1. Sa 9-12\n3. Sa 14-16", "Sat 9-12, 14-16", *warnings)
 
 
 @pytest.mark.parametrize("text", ["Mon off", "9-12; Mon", "9-12, Mon:"])

@@ -2,6 +2,7 @@
 
 import re
 from collections.abc import Iterator, Sequence
+from itertools import pairwise
 from typing import NamedTuple
 
 from common.domain.week import DAYS
@@ -103,8 +104,11 @@ def find_ignored_words(text: str, entries: Sequence[Entry]) -> Iterator[str]:
     for part in (part for entry in entries for part in entry):
         if part.days and _TO_AFTER_DAYS.match(part.text):  # Danish and Norwegian abbreviate Thursday to "To"
             yield f"{part.text!r} has no day after 'to'. For Thursday, write Thu."
-    match _LINE_NUMBER.findall(text):
-        case [(number, ".")]:  # "1. Sa" is the first Saturday of a month, unless other numbers make it a list
+    line_numbers = _LINE_NUMBER.findall(text)
+    steps = {int(number) - int(previous) for (previous, _), (number, _) in pairwise(line_numbers)}
+    is_list = bool(steps) and steps <= {0, 1}
+    for number, mark in line_numbers:
+        if mark == "." and not is_list:  # "1. Sa" is the first Saturday of a month
             yield f"The number {number} is ignored, so its line applies to every week. For single dates, use overrides."
 
 

@@ -105,10 +105,9 @@ def parse_range(text: str, groups: Sequence[str]) -> Range:
     start, end = _Time(*groups[:3]), _Time(*groups[3:])
     if not start.is_valid or not end.is_valid:
         raise build_syntax_error(text)
-    has_one_meridiem = bool(start.meridiem) != bool(end.meridiem)
-    if has_one_meridiem and not (start.fits_12_hour_clock and end.fits_12_hour_clock):
-        raise AmbiguousRangeError(f"{text!r} has am or pm on only one time. Add it to both, as in 9am-5pm.")
     span = _find_span(start, end)
+    if span is None and bool(start.meridiem) != bool(end.meridiem):
+        raise AmbiguousRangeError(f"{text!r} has am or pm on only one time. Add it to both, as in 9am-5pm.")
     if span is None:
         raise AmbiguousRangeError(
             f"{text!r} ends before it starts. Write 17:00 or 5pm for the afternoon. "
