@@ -28,8 +28,8 @@ def test_raw_tab_keeps_a_successful_query(store_user: StoreUser, client: APIClie
     assert (page.status_code, read_raw_body(page)) == (200, query)
 
 
-@pytest.mark.parametrize("path", ["/availability/common", "/availability/heatmap"])
-def test_raw_tab_starts_with_the_query_of_the_page(store_user: StoreUser, client: APIClient, path: str) -> None:
+def test_raw_tab_starts_with_the_query_of_the_page(store_user: StoreUser, client: APIClient) -> None:
+    path = "/availability/common"
     kim, lee = store_user("kim", "monday 09-12"), store_user("lee", "monday 08-11")
     query = {"attendees": f"{kim},{lee}", "min_attendees": "1", "names": "false", **WEEK}
 

@@ -9,6 +9,7 @@ from django.test import Client
 from rest_framework.test import APIClient
 
 from tests.support.factories import ALWAYS, StoreUser
+from tests.support.pages import BROWSER, read_raw_body
 from tests.support.queries import WEEK
 from tests.support.servers import Service
 
@@ -154,3 +155,11 @@ def test_too_many_names_are_rejected(store_user: StoreUser, client: APIClient) -
 
 def test_the_root_links_to_the_heat_map(client: APIClient) -> None:
     assert client.get("/").json()["heatmap"] == "http://testserver/availability/heatmap"
+
+
+def test_raw_tab_starts_with_the_query_of_the_page(store_user: StoreUser, client: APIClient) -> None:
+    query = {"attendees": [store_user("kim", "monday 09-12")], **WEEK}
+
+    page = client.get("/availability/heatmap", query | {"format": "api"}, headers={"Accept": BROWSER})
+
+    assert read_raw_body(page) == query
