@@ -28,7 +28,7 @@ EVERYONE, WITH_LINK, ORGANIZER, PERSON, TOKEN = (
     "this person",
     "every token",
 )
-SCOPES = (Scope.SELF, Scope.FREEBUSY, Scope.READ_USERS, Scope.WRITE_USERS, Scope.BOOKINGS)
+SCOPES = tuple(Scope)
 LUNCH = {"title": "Lunch", "timezone": "UTC", "dates": ["2030-01-07"], "start": "10:00", "end": "11:00"}
 # These redirect to a login or calendar provider, and show nothing.
 PROVIDER_REDIRECTS = ("/login/", "/connect/", "/nothing")
@@ -117,15 +117,15 @@ def may_see(caller: Caller, row: Row, *, is_own: bool) -> bool:
         return True
     if caller.name == Scope.SELF:
         return is_own and bool(row.callers & {Scope.SELF, PERSON})
-    if caller.name == Scope.BOOKINGS and Scope.FREEBUSY in row.callers:
+    if caller.name in (Scope.BOOKINGS, Scope.FREEBUSY_ALL) and Scope.FREEBUSY in row.callers:
         return True
     return caller.name in row.callers and (is_own or caller.name != PERSON)
 
 
-def is_permitted(
+def send(
     session: requests.Session, url: str, endpoint: str, values: dict[str, str], request_kwargs: dict[str, Any]
-) -> bool:
-    """Send a request, and return whether it was permitted."""
+) -> requests.Response:
+    """Request an endpoint of the table for the records in `values`."""
     path, _, name = endpoint.removeprefix("POST ").format(**values).partition("?")
     value = values["event" if name == "event" else "email"]
     if endpoint.startswith("POST "):
@@ -136,8 +136,12 @@ def is_permitted(
         query = {name: value} if name else {}
         response = session.get(url + path, params=query, timeout=30, allow_redirects=False, **request_kwargs)
     session.cookies.clear()
+    return response
+
+
+def is_permitted(response: requests.Response) -> bool:
     is_denied = response.status_code in (401, 403, 404) or response.headers.get("Location", "").startswith("/login")
-    assert is_denied or response.status_code in (200, 302), (endpoint, response.status_code, response.text)
+    assert is_denied or response.status_code in (200, 302), (response.url, response.status_code, response.text)
     return not is_denied
 
 
@@ -155,11 +159,38 @@ def test_access_matches_the_documented_table(
             records = [caller.own, others] if is_personal and caller.own is not others else [caller.own]
             for values, service in product(records, get_services(row.endpoint)):
                 is_own = values is not others
-                is_seen = is_permitted(session, system[service].url, row.endpoint, values, caller.request_kwargs)
+                is_seen = is_permitted(send(session, system[service].url, row.endpoint, values, caller.request_kwargs))
                 if is_seen != may_see(caller, row, is_own=is_own):
                     mismatches.append(f"{caller.name}, {row.endpoint}, {service}, own: {is_own}, seen: {is_seen}")
 
     assert mismatches == []
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("scope", [Scope.FREEBUSY, Scope.FREEBUSY_ALL])
+def test_every_endpoint_of_a_freebusy_scope_applies_sharing_rules(
+    scope: Scope,
+    bob: str,
+    others: dict[str, str],
+    create_token: CreateToken,
+    api_request: APIRequest,
+    system: dict[str, Service],
+) -> None:
+    assert api_request("PUT", f"/users/{BOB}/sharing", bob, {"rule": "nobody"}).status_code == 200
+    credentials = {"headers": auth_headers(create_token(ANN, scope))}
+
+    with requests.Session() as session:
+        responses = {
+            row.endpoint: send(session, system[service].url, row.endpoint, others, credentials)
+            for row in TABLE
+            if Scope.FREEBUSY in row.callers
+            for service in get_services(row.endpoint)
+        }
+
+    assert responses
+    for endpoint, response in responses.items():
+        is_hidden = not is_permitted(response) or response.json().get("unknown") == [BOB]
+        assert is_hidden, f"{endpoint} shows a user who shares with nobody. Use get_visible_user()."
 
 
 def get_services(endpoint: str) -> list[str]:
