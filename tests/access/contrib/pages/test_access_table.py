@@ -183,7 +183,7 @@ def test_every_endpoint_of_a_freebusy_scope_applies_sharing_rules(
         responses = {
             row.endpoint: send(session, system[service].url, row.endpoint, others, credentials)
             for row in TABLE
-            if Scope.FREEBUSY in row.callers
+            if row.callers & {Scope.FREEBUSY, Scope.FREEBUSY_ALL}
             for service in get_services(row.endpoint)
         }
 
