@@ -25,7 +25,7 @@ def steps(monkeypatch: pytest.MonkeyPatch, ann: dict[str, Any]) -> Iterator[list
     def repair(page: list[User], **_: Any) -> None:
         assert [user.email for user in page] == [ann["email"]]
         seen.append("repair")
-        if len(seen) == 1:
+        if seen.count("repair") == 1:  # a periodic run in another thread may have come first
             raise ServiceUnavailable
 
     def on_periodic_tasks(**_: Any) -> None:
