@@ -9,7 +9,7 @@ from common.domain.attendance import attendance_by_start
 from common.domain.group import Quorum, Segment, meets_quorums
 from common.domain.intervals import UtcOffset, get_utc_offsets, iter_whole_days
 from common.domain.recurrence import MONTHLY, WEEKS_BY_FREQUENCY
-from common.domain.timezones import DAY, DAY_MINUTES, EPOCH, compute_meeting_end
+from common.domain.timezones import DAY, DAY_MINUTES, EPOCH, compute_meeting_end, get_day_bounds, to_local
 from common.domain.window import Window
 from common.domain.yielding import yield_often
 from common.scheduling.models import CommonTime
@@ -267,6 +267,8 @@ class _RangeFinder:
     def __init__(self, evaluator: _SeriesEvaluator, criteria: Criteria, window: Window) -> None:
         self._evaluator = evaluator
         self._align = criteria.align or 1
+        self._is_monthly = criteria.repeat == MONTHLY
+        self._tz = window.tz
         # A local start counts the minutes since 1970 in local time.
         self._starts_by_local: dict[int, int] = {}
         for day_number, time_of_day, start in _iter_local_starts(criteria, window):
@@ -277,22 +279,33 @@ class _RangeFinder:
     def find_slack(self, series: SeriesSuggestion) -> int:
         """Return how many minutes later the series could start.
 
-        If the resulting range would be longer than 24 hours, it is cut off at the first local midnight.
+        A monthly series must start on the same day: the day after a first Thursday is not always a first Friday.
         """
-        first = series.meetings[0]
-        max_slack = DAY_MINUTES - (first.end - first.start)
-        for slack in range(0, max_slack + 1, self._align):
-            delayed = self._delay(series, slack + self._align)
-            if not delayed or not all(self._is_equivalent(start, later) for start, later in delayed.items()):
-                return slack
-        until_midnight = max_slack - self._local_by_start[first.start] % DAY_MINUTES
-        return max(0, until_midnight) // self._align * self._align
+        slack = self._find_equivalent_delay(series)
+        if self._is_monthly:
+            first_start = series.meetings[0].start
+            _, day_end = get_day_bounds(to_local(first_start, self._tz).date(), self._tz)
+            slack = min(slack, day_end - 1 - first_start)
+        return slack // self._align * self._align
 
     def iter_starts(self, series: SeriesSuggestion) -> Iterator[int]:
         """Yield every start within the ranges of the series' meetings."""
         for delay in range(0, series.slack + 1, self._align):
             delayed = self._delay(series, delay)
             yield from (delayed[meeting.start] for meeting in series.meetings if meeting.start in delayed)
+
+    def _find_equivalent_delay(self, series: SeriesSuggestion) -> int:
+        """Return the minutes by which every occurrence can be delayed without a change in attendance.
+
+        If the resulting range would be longer than 24 hours, it is cut off at the first local midnight.
+        """
+        first = series.meetings[0]
+        max_delay = DAY_MINUTES - (first.end - first.start)
+        for delay in range(0, max_delay + 1, self._align):
+            delayed = self._delay(series, delay + self._align)
+            if not delayed or not all(self._is_equivalent(start, later) for start, later in delayed.items()):
+                return delay
+        return max(0, max_delay - self._local_by_start[first.start] % DAY_MINUTES)
 
     def _delay(self, series: SeriesSuggestion, delay: int) -> dict[int, int]:
         """Return the new start of each occurrence, by its old one, if the first meeting starts `delay` minutes later.

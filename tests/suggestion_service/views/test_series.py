@@ -238,6 +238,31 @@ def test_range_past_midnight_is_one_suggestion(store_user, suggest, free, expect
     assert [(series["day"], series["start"][11:16], series["end"][11:16]) for series in actual] == expected
 
 
+def store_override(users, email, day, *intervals):
+    body = {"intervals": [{"start": start, "end": end} for start, end in intervals]}
+    requests.put(f"{users.url}/users/{email}/overrides/{day}", json=body, timeout=30).raise_for_status()
+
+
+def test_monthly_range_has_no_start_after_midnight(users, store_user, suggest):
+    """The night of the first Thursday in February belongs to a series of second Fridays, such as 12 April."""
+    nia = store_user("nia", "thursday 20-24", "friday 00-03")
+    store_override(users, nia, "2030-04-12")
+
+    result = suggest(nia, repeat="monthly", stretches=True, limit=28, start="2030-02-01", end="2030-05-01")
+
+    ranges = {series["start"][:16]: (series["end"][:16], series["skipped"]) for series in result["suggestions"]}
+    assert ranges["2030-02-07T20:00"] == ("2030-02-08T00:45", [])
+    assert [skipped for start, (_, skipped) in ranges.items() if start.startswith("2030-02-08")] == [["2030-04-12"]]
+
+
+def test_monthly_range_of_more_than_a_day_ends_at_midnight(store_user, suggest):
+    ann = store_user("ann", *ALWAYS, timezone="Europe/Berlin")
+
+    (series,) = suggest(ann, repeat="monthly", stretches=True, **SPRING)["suggestions"]
+
+    assert [series[side][:16] for side in ("start", "end")] == ["2030-02-18T09:00", "2030-02-19T00:00"]
+
+
 @pytest.mark.parametrize(
     ("repeat", "days"), [("weekly", 7), ("fortnightly", 14)], ids=["every week", "every second week"]
 )
