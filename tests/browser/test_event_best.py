@@ -1,4 +1,4 @@
-"""What *Best times* says about the hours that participants have marked "if needed"."""
+"""What *Best times* says about a series: its times and dates, and who can come only "if needed"."""
 
 from datetime import timedelta
 
@@ -6,8 +6,8 @@ import pytest
 import requests
 from playwright.sync_api import expect
 
-from tests.support.browser import TIMEZONE, OpenPage
-from tests.support.event_page import Event, now
+from tests.support.browser import SWITCH_TAB, TIMEZONE, OpenPage
+from tests.support.event_page import Event, now, schedule_button
 from tests.support.servers import System
 
 
@@ -51,3 +51,39 @@ def test_series_names_who_is_needed_only_after_a_dst_change(open_page: OpenPage,
     expect(series.filter(has_text="Mondays")).to_contain_text("Dora (if needed)")
     expect(series.filter(has_text="Tuesdays")).to_contain_text("Dora (if needed)")
     expect(series.filter(has_text="Wednesdays")).not_to_contain_text("if needed")
+
+
+@pytest.fixture
+def lesson(system: System) -> Event:
+    """A poll in which only Tuesdays at 10:00 suit both. Dora could come an hour earlier or later if needed."""
+    event = Event(system, dates=None, weekdays=["tuesday"])
+    respond(event, "Ann", ("tuesday", "10:00", "11:00", False))
+    respond(event, "Dora", *(("tuesday", f"{hour:02}:00", f"{hour + 1}:00", hour != 10) for hour in (9, 10, 11)))
+    return event
+
+
+@pytest.mark.extended
+@pytest.mark.parametrize(
+    ("first", "until", "timezone", "time"),
+    [
+        ("2033-09-06", "2034-07-04", TIMEZONE, "10:00 to 11:00"),
+        ("2033-12-06", "2034-07-04", "America/New_York", "04:00 to 05:00"),
+    ],
+)
+def test_series_years_ahead_has_the_utc_offsets_of_its_dates(
+    open_page: OpenPage, lesson: Event, first: str, until: str, timezone: str, time: str
+) -> None:
+    page = open_page(lesson.organizer_link, timezone_id=timezone)
+    page.get_by_label("Starting on").fill(first)
+    page.get_by_label("Until").fill(until)
+    series = page.locator("#best li").first
+    expect(series).to_contain_text(f"Tuesdays, {time}From Tue 6 ")
+    expect(series).not_to_contain_text("if needed")
+
+    respond(lesson, "Eve", ("tuesday", "10:00", "11:00", False))
+    page.evaluate(SWITCH_TAB)
+
+    expect(series).to_contain_text("All 3 people")
+    expect(series).to_contain_text(f"Tuesdays, {time}From Tue 6 ")
+    schedule_button(page).click()
+    expect(page.locator(".agreed .time")).to_contain_text(time)

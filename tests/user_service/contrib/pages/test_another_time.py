@@ -1,5 +1,6 @@
 """The initial values of the form behind "Choose another time". 8 January 2030 is a Tuesday."""
 
+import json
 import re
 from html import unescape
 from typing import Any
@@ -8,6 +9,7 @@ import pytest
 from django.test import Client
 
 from common.contrib.pages.cookies import TIMEZONE_COOKIE
+from common.domain.timezones import from_epoch_minutes
 from tests.support.event_pages import create, save
 from tests.support.pages import read_form
 
@@ -97,6 +99,21 @@ def test_typed_series_has_the_same_meetings_in_another_time_zone(visitor: Client
     assert (fields["begin"], fields["until"]) == ("2030-01-08T09:00", "2030-02-19")
 
 
-@pytest.mark.parametrize("query", ["repeat=daily&begin=soon", "begin=2030-01-08T09:00&until=9999-12-31&typed_in=UTC"])
+def test_page_has_the_utc_offsets_of_the_next_year_and_of_the_series_only(visitor: Client, poll: str) -> None:
+    [offsets] = re.findall(r'data-clocks="([^"]*)"', visitor.get(f"{poll}?first=2090-06-01").text)
+
+    years = [from_epoch_minutes(since).year for since, _, _ in json.loads(unescape(offsets))["Europe/Berlin"]]
+    assert years == [2029, 2030, 2030, 2090, 2090, 2091]
+
+
+@pytest.mark.parametrize(
+    "query",
+    [
+        "repeat=daily&begin=soon&first=soon",
+        "begin=2030-01-08T09:00&until=9999-12-31&typed_in=UTC",
+        "first=0001-01-01",
+        "first=9999-12-31",
+    ],
+)
 def test_invalid_link_still_opens_the_form(visitor: Client, poll: str, query: str) -> None:
     assert read_fields(visitor, f"{poll}?{query}")["repeat"] == "weekly"

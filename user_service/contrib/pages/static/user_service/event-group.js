@@ -3,6 +3,9 @@
 import { DAY_MILLISECONDS, MINUTE_MILLISECONDS, fetchJson } from "../common/elements.js";
 import { buildSuggestionsUrl, renderSuggestions } from "./event-best.js";
 import { renderHeatmap } from "./event-heatmap.js";
+import { fetchPage } from "./event-tab.js";
+
+const latestLoads = new Map(); // by the id of their section
 
 /** Parses a time zone's transitions: [minutes since the epoch, UTC offset in minutes, abbreviation]. */
 const parseTransitions = (transitions) => transitions.map(([since, offset, abbreviation]) => (
@@ -96,40 +99,51 @@ function createFormatters({ zone, eventZone, clocks, isAboutDays: isAllDay }) {
   };
 }
 
-/** Fills the element with this id, if the page has it, with what `render` returns for the JSON at its `data-source`. */
-async function loadSection(id, render, buildUrl = (url) => url) {
+/** Fills the element with this id, if the page has it, with the nodes that `load` returns for its `data-source`. */
+async function loadSection(id, load) {
   const container = document.getElementById(id);
   if (!container) return;
-  const groupData = document.getElementById("group").dataset;
-  const formatters = createFormatters(groupData);
-  const url = buildUrl(container.dataset.source, formatters);
-  container.dataset.asked = url;
-  let nodes;
-  try {
-    nodes = await render(await fetchJson(url), groupData, formatters);
-  } catch (error) {
+  const loading = load(container.dataset.source, document.getElementById("group").dataset).catch((error) => {
     console.info(error);
-    nodes = [gettext("This can’t be loaded right now. Reload the page to try again.")];
-  }
-  if (container.dataset.asked === url) container.replaceChildren(...nodes); // unless a newer request has started
+    return [gettext("This can’t be loaded right now. Reload the page to try again.")];
+  });
+  latestLoads.set(id, loading);
+  const nodes = await loading;
+  if (latestLoads.get(id) === loading) container.replaceChildren(...nodes); // unless a newer request has started
+}
+
+/** Returns the UTC offsets for the series that the organizer has selected. A page has only those for its own start. */
+async function fetchSeriesOffsets({ clocks, firstDate }) {
+  const first = document.getElementById("id_first")?.value;
+  if (!first || first === firstDate) return clocks;
+  return (await fetchPage({ first })).getElementById("group").dataset.clocks;
+}
+
+async function loadSuggestions(baseUrl, groupData) {
+  const formatters = createFormatters({ ...groupData, clocks: await fetchSeriesOffsets(groupData) });
+  return renderSuggestions(await fetchJson(buildSuggestionsUrl(baseUrl, formatters)), groupData, formatters);
+}
+
+async function loadHeatmap(url, groupData) {
+  return renderHeatmap(await fetchJson(url), groupData, createFormatters(groupData));
 }
 
 export function renderGroup() {
   const scheduleForm = document.getElementById("agree");
-  const loadSuggestions = () => {
+  const showSuggestions = () => {
     const repeat = scheduleForm?.elements.repeat;
     // The recurrence also applies to a time that the organizer enters by hand.
     if (repeat) document.getElementById("repeated").textContent = repeat.selectedOptions[0].text;
-    loadSection("best", renderSuggestions, buildSuggestionsUrl);
+    loadSection("best", loadSuggestions);
   };
   if (scheduleForm) {
-    scheduleForm.onchange = ({ target }) => { if (["repeat", "first", "until"].includes(target.name)) loadSuggestions(); };
+    scheduleForm.onchange = ({ target }) => { if (["repeat", "first", "until"].includes(target.name)) showSuggestions(); };
   }
-  loadSuggestions();
+  showSuggestions();
 
-  const loadHeatmap = () => loadSection("heatmap", renderHeatmap);
+  const showHeatmap = () => loadSection("heatmap", loadHeatmap);
   const collapsedHeatmap = document.querySelector("details:not([open]) > #heatmap");
   // The grid of the response form shows the numbers of the heat map, so it needs them at once.
-  if (collapsedHeatmap && !document.getElementById("answer")) collapsedHeatmap.parentElement.addEventListener("toggle", loadHeatmap, { once: true });
-  else loadHeatmap();
+  if (collapsedHeatmap && !document.getElementById("answer")) collapsedHeatmap.parentElement.addEventListener("toggle", showHeatmap, { once: true });
+  else showHeatmap();
 }

@@ -34,6 +34,17 @@ export function addTabName(href, name = tabName) {
   return url;
 }
 
+/** Returns the document that this tab would get now, with further query parameters. Throws if the request fails. */
+export async function fetchPage(params = {}) {
+  const url = addTabName(location);
+  // In another tab of this browser, the time zone may have been switched.
+  url.searchParams.delete("clock");
+  for (const [name, value] of Object.entries({ timezone: dataset.timezone, ...params })) url.searchParams.set(name, value);
+  const response = await fetch(url);
+  if (!response.ok) throw new Error(`${response.status}`);
+  return new DOMParser().parseFromString(await response.text(), "text/html");
+}
+
 /** Shows this URL in the address bar, without the tab's name, because the visitor may send the address to others. */
 export function setAddress(href) {
   const url = new URL(href, location);

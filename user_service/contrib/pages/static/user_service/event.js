@@ -2,7 +2,7 @@
 
 import { enableAutosave } from "./event-response.js";
 import { renderGroup } from "./event-group.js";
-import { addTabName, claimTab, getTabName, setTabName } from "./event-tab.js";
+import { claimTab, fetchPage, getTabName, setTabName } from "./event-tab.js";
 // Indirect dependencies. Importing them here lets the browser fetch all modules in parallel.
 import "../common/elements.js";
 import "./event-best.js";
@@ -58,13 +58,8 @@ async function refresh() {
 
   const requestedAt = performance.now();
   const requestedName = getTabName();
-  const url = addTabName(location);
-  // In another tab of this browser, the time zone may have been switched.
-  url.searchParams.delete("clock");
-  url.searchParams.set("timezone", eventData.timezone);
-  const pageResponse = await fetch(url).catch(() => null);
-  if (!pageResponse?.ok) return;
-  const newPage = new DOMParser().parseFromString(await pageResponse.text(), "text/html");
+  const newPage = await fetchPage().catch(() => null);
+  if (!newPage) return;
   if (getTabName() === requestedName) setTabName(newPage.getElementById("event").dataset.tabName ?? null);
 
   const sections = [...newPage.querySelectorAll("[data-live]")].filter(({ id }) => document.getElementById(id));
