@@ -87,3 +87,54 @@ def test_series_years_ahead_has_the_utc_offsets_of_its_dates(
     expect(series).to_contain_text(f"Tuesdays, {time}From Tue 6 ")
     schedule_button(page).click()
     expect(page.locator(".agreed .time")).to_contain_text(time)
+
+
+@pytest.mark.extended
+def test_longest_series_is_checked_until_its_last_date(open_page: OpenPage, system: System) -> None:
+    """From the end of October, 10:00 in Berlin is 10:00 in Lagos. That is after the 26 weeks of a default query."""
+    event = Event(system, dates=None, weekdays=["tuesday"])
+    respond(event, "Ann", ("tuesday", "10:00", "11:00", False))
+    respond(event, "Dora", ("tuesday", "09:00", "10:00", False), timezone="Africa/Lagos")
+    page = open_page(event.organizer_link, timezone_id=TIMEZONE)
+
+    page.get_by_label("Starting on").fill("2030-04-01")
+    page.get_by_label("Until").fill("2031-04-01")
+
+    expect(page.locator("#best li").first).to_contain_text("Not each time: Dora (Tue 29 Oct")
+    schedule_button(page).click()
+    expect(page.locator(".agreed .time")).to_contain_text("every week until Tue 1 Apr")
+
+
+@pytest.mark.extended
+@pytest.mark.parametrize(
+    ("until", "message"),
+    [
+        ("2031-04-02", "This series is too long. Choose a last date less than a year after its start."),
+        ("2030-03-31", "Choose a last date after the start."),
+        ("", "Choose a last date after the start."),
+    ],
+)
+def test_invalid_last_date_gets_a_message_instead_of_other_dates(
+    open_page: OpenPage, lesson: Event, until: str, message: str
+) -> None:
+    page = open_page(lesson.organizer_link, timezone_id=TIMEZONE)
+    page.get_by_label("Starting on").fill("2030-04-01")
+
+    page.get_by_label("Until").fill(until)
+
+    expect(page.locator("#best")).to_have_text(message)
+    page.get_by_label("Repeat").select_option("Only once")
+    expect(page.locator("#best li").first).to_contain_text("Tue 2 Apr")
+
+
+@pytest.mark.extended
+def test_series_starts_on_a_date_whose_midnight_occurs_twice(open_page: OpenPage, system: System) -> None:
+    whole_day = {"start": "00:00", "end": "24:00", "duration": 1440}
+    event = Event(system, timezone="America/Havana", dates=None, weekdays=["sunday"], **whole_day)
+    event.respond("Ann", "00:00", "24:00", "sunday")
+    page = open_page(event.organizer_link, timezone_id=TIMEZONE)
+
+    page.get_by_label("Starting on").fill("2030-11-03")
+    page.get_by_label("Until").fill("2030-12-01")
+
+    expect(page.locator("#best li").first).to_contain_text("From Sun 3 Nov")

@@ -1,6 +1,6 @@
 // The list of suggested times, from which the organizer can schedule the event.
 
-import { DAY_MILLISECONDS, MINUTE_MILLISECONDS, createElement, sortNames, toIsoDate } from "../common/elements.js";
+import { DAY_MILLISECONDS, MINUTE_MILLISECONDS, createElement, fetchJson, sortNames, toIsoDate } from "../common/elements.js";
 import { addIfNeededNames } from "./event-table.js";
 
 const START_STEP_MILLISECONDS = 15 * MINUTE_MILLISECONDS;
@@ -12,20 +12,30 @@ const { lang } = document.documentElement;
 const listFormat = new Intl.ListFormat(lang.startsWith("en") ? "en-GB" : lang);
 const selectedStarts = new Set(); // the starts that the organizer has selected, which are preserved when new responses arrive
 
-/** Returns the URL of the suggestions, with the recurrence that the organizer has selected. */
-export function buildSuggestionsUrl(baseUrl, { getDayStart, formatWindowBound }) {
+/** Returns the timestamp from which to search: the start of the date in the input `first`, unless that has passed. */
+function getSearchStart(first, getDayStart) {
+  const nextStart = Math.ceil(Date.now() / START_STEP_MILLISECONDS) * START_STEP_MILLISECONDS;
+  return Math.max(nextStart, getDayStart(first.value) || 0);
+}
+
+/** Returns the nodes for the best times with the recurrence that the organizer has selected, or for a mistake in it. */
+export async function loadSuggestions(baseUrl, groupData, formatters) {
+  const { getDayStart, getDayEnd, toEventTime } = formatters;
   const url = new URL(baseUrl);
   const { repeat, first, until } = document.getElementById("agree")?.elements ?? {};
-  if (!repeat) return url.href;
-  const start = Math.max(Date.now(), getDayStart(first.value) || 0);
-  if (start > Date.now()) url.searchParams.set("start", formatWindowBound(first.value)); // the default is the next full hour
-  const end = repeat.value ? Date.parse(until.value) + DAY_MILLISECONDS : start + SINGLE_SEARCH_DAYS * DAY_MILLISECONDS;
-  const endDate = end ? toIsoDate(end) : "";
-  const days = (getDayStart(endDate) - start) / DAY_MILLISECONDS;
-  if (days > 0 && days < MAX_SERIES_DAYS) url.searchParams.set("end", formatWindowBound(endDate));
-  if (repeat.value) url.searchParams.set("repeat", repeat.value);
-  else url.searchParams.delete("repeat");
-  return url.href;
+  if (repeat) {
+    const start = getSearchStart(first, getDayStart);
+    const end = repeat.value ? getDayEnd(until.value) || 0 : start + SINGLE_SEARCH_DAYS * DAY_MILLISECONDS;
+    if (end <= start) return [gettext("Choose a last date after the start.")];
+    if (toEventTime(end) - toEventTime(start) > MAX_SERIES_DAYS * DAY_MILLISECONDS) {
+      return [gettext("This series is too long. Choose a last date less than a year after its start.")];
+    }
+    url.searchParams.set("start", new Date(start).toISOString());
+    url.searchParams.set("end", new Date(end).toISOString());
+    if (repeat.value) url.searchParams.set("repeat", repeat.value);
+    else url.searchParams.delete("repeat");
+  }
+  return renderSuggestions(await fetchJson(url), groupData, formatters);
 }
 
 /** Returns an option for each possible start within a suggestion. Without `minutes`, the meeting fills all of it. */
@@ -117,7 +127,7 @@ function formatSeriesDetails(series, participants, hasQuorum, formatEventDay) {
 }
 
 /** Returns the nodes for a response of suggestion-service. `groupData` is the dataset of #group. */
-export async function renderSuggestions(result, groupData, formatters) {
+async function renderSuggestions(result, groupData, formatters) {
   const { areComplete: hasQuorum, isAboutDays: isAllDay, isAlone, hasUnsure: hasIfNeeded } = groupData;
   const { formatEventDay, formatSlot, formatWeeklySlot, parseEventTime } = formatters;
   const { duration, repeat, attendees, optional_attendees: optionalAttendees = [] } = result;

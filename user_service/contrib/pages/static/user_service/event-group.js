@@ -1,7 +1,7 @@
 // The group's availability: fetches the suggestions and the heat map from their services, and renders them.
 
 import { DAY_MILLISECONDS, MINUTE_MILLISECONDS, fetchJson } from "../common/elements.js";
-import { buildSuggestionsUrl, renderSuggestions } from "./event-best.js";
+import { loadSuggestions } from "./event-best.js";
 import { renderHeatmap } from "./event-heatmap.js";
 import { fetchPage } from "./event-tab.js";
 
@@ -12,10 +12,13 @@ const parseTransitions = (transitions) => transitions.map(([since, offset, abbre
   { since: since * MINUTE_MILLISECONDS, offset: offset * MINUTE_MILLISECONDS, abbreviation }
 ));
 
-/** Returns the timestamp of a local time, such as `2030-01-08T10:00`. */
+const findTransition = (time, transitions) => transitions.filter(({ since }) => since <= time).pop() ?? transitions[0];
+
+/** Returns the timestamp of a local time, such as `2030-01-08T10:00`. If that occurs twice, the first one counts. */
 function fromLocal(localTime, transitions) {
   const wallTime = Date.parse(`${localTime}Z`);
-  const transition = transitions.filter(({ since, offset }) => since + offset <= wallTime).pop() ?? transitions[0];
+  const hasBegun = ({ since, offset }) => since + Math.max(offset, findTransition(since - 1, transitions).offset) <= wallTime;
+  const transition = transitions.filter(hasBegun).pop() ?? transitions[0];
   return wallTime - transition.offset;
 }
 
@@ -26,7 +29,8 @@ function fromLocal(localTime, transitions) {
 function createFormatters({ zone, eventZone, clocks, isAboutDays: isAllDay }) {
   const transitionsByZone = JSON.parse(clocks);
   const pageTransitions = parseTransitions(transitionsByZone[zone]);
-  const getTransition = (time) => pageTransitions.filter(({ since }) => since <= time).pop() ?? pageTransitions[0];
+  const eventTransitions = parseTransitions(transitionsByZone[eventZone]);
+  const getTransition = (time) => findTransition(time, pageTransitions);
   const toLocal = (time) => Number(time) + getTransition(time).offset;
   const createFormatter = (options) => {
     const format = new Intl.DateTimeFormat(document.documentElement.lang, { timeZone: "UTC", ...options });
@@ -78,7 +82,7 @@ function createFormatters({ zone, eventZone, clocks, isAboutDays: isAllDay }) {
 
   /** Returns the timestamp of a local time in the event's time zone, such as `2030-01-08T10:00`. */
   function parseEventTime(localTime) {
-    return fromLocal(localTime, parseTransitions(transitionsByZone[eventZone]));
+    return fromLocal(localTime, eventTransitions);
   }
 
   /** Formats the day, in the page's time zone, of a local time in the event's time zone. */
@@ -86,16 +90,17 @@ function createFormatters({ zone, eventZone, clocks, isAboutDays: isAllDay }) {
     return formatDay(parseEventTime(localTime));
   }
 
-  const getDayStart = (date) => fromLocal(`${date}T00:00`, pageTransitions);
-
-  /** Formats the start of a date of the page for a query, which would read a plain date in the event's time zone. */
-  function formatWindowBound(date) {
-    return zone === eventZone ? date : new Date(getDayStart(date)).toISOString();
+  /** Returns the local time in the event's time zone, as if it were a timestamp in UTC. */
+  function toEventTime(time) {
+    return time + findTransition(time, eventTransitions).offset;
   }
 
+  const getDayStart = (date) => fromLocal(`${date}T00:00`, pageTransitions);
+  const getDayEnd = (date) => fromLocal(`${date}T24:00`, pageTransitions);
+
   return {
-    getTimeFormatter, formatDayPrefix, formatSlot, formatWeeklySlot, formatTimeRange, formatEventDay, formatWindowBound,
-    parseEventTime, getDayStart,
+    getTimeFormatter, formatDayPrefix, formatSlot, formatWeeklySlot, formatTimeRange, formatEventDay, parseEventTime,
+    toEventTime, getDayStart, getDayEnd,
   };
 }
 
@@ -119,9 +124,9 @@ async function fetchSeriesOffsets({ clocks, firstDate }) {
   return (await fetchPage({ first })).getElementById("group").dataset.clocks;
 }
 
-async function loadSuggestions(baseUrl, groupData) {
-  const formatters = createFormatters({ ...groupData, clocks: await fetchSeriesOffsets(groupData) });
-  return renderSuggestions(await fetchJson(buildSuggestionsUrl(baseUrl, formatters)), groupData, formatters);
+async function loadBestTimes(baseUrl, groupData) {
+  const clocks = await fetchSeriesOffsets(groupData);
+  return loadSuggestions(baseUrl, groupData, createFormatters({ ...groupData, clocks }));
 }
 
 async function loadHeatmap(url, groupData) {
@@ -130,16 +135,16 @@ async function loadHeatmap(url, groupData) {
 
 export function renderGroup() {
   const scheduleForm = document.getElementById("agree");
-  const showSuggestions = () => {
+  const showBestTimes = () => {
     const repeat = scheduleForm?.elements.repeat;
     // The recurrence also applies to a time that the organizer enters by hand.
     if (repeat) document.getElementById("repeated").textContent = repeat.selectedOptions[0].text;
-    loadSection("best", loadSuggestions);
+    loadSection("best", loadBestTimes);
   };
   if (scheduleForm) {
-    scheduleForm.onchange = ({ target }) => { if (["repeat", "first", "until"].includes(target.name)) showSuggestions(); };
+    scheduleForm.onchange = ({ target }) => { if (["repeat", "first", "until"].includes(target.name)) showBestTimes(); };
   }
-  showSuggestions();
+  showBestTimes();
 
   const showHeatmap = () => loadSection("heatmap", loadHeatmap);
   const collapsedHeatmap = document.querySelector("details:not([open]) > #heatmap");
