@@ -2,6 +2,7 @@
 
 import json
 import re
+from datetime import UTC, datetime
 from html import unescape
 from typing import Any
 
@@ -61,6 +62,40 @@ def test_series_continues_in_the_week_of_its_next_meeting(visitor: Client, poll:
     submit(visitor, poll, skip="2030-01-22")
 
     assert read_fields(visitor, f"{poll}?another") == FORTNIGHTLY | {"first": "2030-02-04"}
+
+
+@pytest.mark.parametrize(
+    ("now", "first"),
+    [
+        ("2030-01-21T12:00+01:00", "2030-01-21"),
+        ("2030-01-22T08:00+01:00", "2030-01-22"),  # not Monday, which has passed
+        ("2030-01-22T09:30+01:00", "2030-02-04"),  # today's meeting has begun
+        ("2030-02-19T09:30+01:00", "2030-02-19"),  # so has the last one
+    ],
+)
+def test_series_continues_today_at_the_earliest(
+    visitor: Client, poll: str, time_machine: Any, now: str, first: str
+) -> None:
+    submit(visitor, poll, begin="2030-01-08T09:00", **FORTNIGHTLY)
+    time_machine.move_to(datetime.fromisoformat(now).astimezone(UTC))
+
+    assert read_fields(visitor, f"{poll}?another")["first"] == first
+
+
+@pytest.mark.parametrize(
+    ("begin", "timezone", "first"),
+    [
+        ("2030-01-14T09:00", "Pacific/Honolulu", "2030-01-13"),  # a Monday in Berlin, and a Sunday there
+        ("2030-01-20T16:00", "Pacific/Auckland", "2030-01-14"),  # a Sunday in Berlin, and a Monday there
+    ],
+)
+def test_week_of_the_next_meeting_is_that_of_the_event(
+    visitor: Client, poll: str, begin: str, timezone: str, first: str
+) -> None:
+    submit(visitor, poll, begin=begin, sure="agree", **FORTNIGHTLY)
+    visitor.cookies[TIMEZONE_COOKIE] = timezone
+
+    assert read_fields(visitor, f"{poll}?another")["first"] == first
 
 
 def test_last_date_is_in_the_time_zone_of_the_page(visitor: Client, poll: str) -> None:

@@ -2,14 +2,14 @@
 
 from collections.abc import Mapping
 from contextlib import suppress
-from datetime import date, datetime, timedelta
+from datetime import date, datetime
 from zoneinfo import ZoneInfo
 
 from django.http import QueryDict
 
 from common.domain import timezones
-from common.domain.recurrence import FREQUENCIES, WEEKLY
-from common.domain.timezones import DAY, to_local
+from common.domain.recurrence import FREQUENCIES, WEEKLY, get_period
+from common.domain.timezones import DAY, format_rfc3339, get_day_bounds, to_local
 from user_service.contrib.events.models import Event
 from user_service.contrib.pages.forms.schedule import parse_local_time
 from user_service.contrib.pages.local_times import to_event_until, to_page_until
@@ -26,7 +26,8 @@ def get_typed_fields(data: QueryDict) -> dict[str, str]:
 def build_schedule_fields(event: Event, params: QueryDict, tz: ZoneInfo, now: datetime) -> dict[str, str]:
     """Return the values in `tz`, by field name: those of the scheduled meeting, unless `params` has others.
 
-    The parameter `typed_in` is the time zone of the other parameters.
+    The parameter `typed_in` is the time zone of the other parameters. `week_start` is no field: it is the time at which
+    the week of the next meeting starts. In another time zone than the event's, that is in the middle of a date.
     """
     fields = _build_series_fields(event, tz, now) if event.as_poll.weekdays else {}
     typed = get_typed_fields(params)
@@ -39,18 +40,22 @@ def build_schedule_fields(event: Event, params: QueryDict, tz: ZoneInfo, now: da
 
 def _build_series_fields(event: Event, tz: ZoneInfo, now: datetime) -> dict[str, str]:
     today = now.astimezone(tz).date()
-    first = today + DAY  # not today: a single tap must not schedule a meeting for tonight
-    repeat = WEEKLY
-    until = str(_last_day_of_month(today, _DEFAULT_SERIES_MONTHS))
-    if upcoming := event.upcoming_meetings(now):
-        start, _ = upcoming[0]
-        next_day = to_local(start, tz).date()
-        first = max(first, next_day - timedelta(days=next_day.weekday()))  # any day of that week can replace it
-        if event.series:
-            repeat, until = event.series.repeat, to_page_until(event.series.until, start, event.tz, tz)
-        else:
-            repeat, until = "", str(_last_day_of_month(first, _DEFAULT_SERIES_MONTHS))
-    return {"repeat": repeat, "first": str(first), "until": until}
+    upcoming = event.unstarted_meetings(now) or event.upcoming_meetings(now)
+    if not upcoming:
+        first = today + DAY  # not today: a single tap must not schedule a meeting for tonight
+        return {"repeat": WEEKLY, "first": str(first), "until": str(_last_day_of_month(today, _DEFAULT_SERIES_MONTHS))}
+
+    # Any day of its week can replace the next meeting. Starting in another week would shift a fortnight.
+    start, _ = upcoming[0]
+    next_day = to_local(start, event.tz).date()
+    monday, _ = get_period(next_day, next_day, WEEKLY)
+    week_start, _ = get_day_bounds(monday, event.tz)
+    first = max(today, to_local(week_start, tz).date())
+    if event.series:
+        repeat, until = event.series.repeat, to_page_until(event.series.until, start, event.tz, tz)
+    else:
+        repeat, until = "", str(_last_day_of_month(first, _DEFAULT_SERIES_MONTHS))
+    return {"repeat": repeat, "first": str(first), "until": until, "week_start": format_rfc3339(week_start, tz)}
 
 
 def _convert(typed: Mapping[str, str], typed_tz: ZoneInfo, tz: ZoneInfo, event_tz: ZoneInfo) -> dict[str, str]:

@@ -12,10 +12,13 @@ const { lang } = document.documentElement;
 const listFormat = new Intl.ListFormat(lang.startsWith("en") ? "en-GB" : lang);
 const selectedStarts = new Set(); // the starts that the organizer has selected, which are preserved when new responses arrive
 
-/** Returns the timestamp from which to search: the start of the date in the input `first`, unless that has passed. */
-function getSearchStart(first, getDayStart) {
-  const nextStart = Math.ceil(Date.now() / START_STEP_MILLISECONDS) * START_STEP_MILLISECONDS;
-  return Math.max(nextStart, getDayStart(first.value) || 0);
+/**
+ * Returns the timestamp from which to search: the start of the date in "Starting on", unless that has passed. If the week
+ * of the scheduled meeting starts on that date, the hours before it belong to the other week of a fortnight.
+ */
+function getSearchStart({ value: date, dataset: { weekStart } }, getDayStart) {
+  const start = weekStart?.startsWith(`${date}T`) ? Date.parse(weekStart) : getDayStart(date);
+  return Math.max(start || 0, Math.ceil(Date.now() / START_STEP_MILLISECONDS) * START_STEP_MILLISECONDS);
 }
 
 /** Returns the nodes for the best times with the recurrence that the organizer has selected, or for a mistake in it. */
