@@ -121,3 +121,15 @@ def test_series_that_meets_today_continues_today(open_page: OpenPage, running: E
 
     expect(page.locator(".agreed .time")).to_contain_text("16:00")
     assert requests.get(running.api, timeout=30).json()["slot"]["start"] == today.replace(hour=16).isoformat()
+
+
+def test_series_that_keeps_its_time_keeps_its_past_dates(open_page: OpenPage, running: Event, today: datetime) -> None:
+    etag = requests.get(running.api, timeout=30).headers["ETag"]
+    page = open_form(open_page, running, str(today.tzinfo))
+
+    choose_start(page, "15:00")
+    schedule_button(page).click()
+
+    expect(page).to_have_url(running.link)
+    expect(page.locator(".agreed .time")).to_contain_text("15:00")
+    assert requests.get(running.api, timeout=30).headers["ETag"] == etag

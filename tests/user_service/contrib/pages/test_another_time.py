@@ -98,6 +98,46 @@ def test_week_of_the_next_meeting_is_that_of_the_event(
     assert read_fields(visitor, f"{poll}?another")["first"] == first
 
 
+@pytest.mark.parametrize(
+    ("now", "begin"),
+    [
+        ("2030-01-10T12:00Z", "2030-01-22T09:00"),
+        ("2030-01-22T08:30Z", "2030-01-22T09:00"),  # in progress
+        ("2030-01-22T08:30Z", "2030-02-19T09:00"),
+    ],
+)
+def test_time_that_a_running_series_already_has_changes_nothing(
+    visitor: Client, poll: str, time_machine: Any, now: str, begin: str
+) -> None:
+    submit(visitor, poll, begin="2030-01-08T09:00", **FORTNIGHTLY)
+    submit(visitor, poll, skip="2030-02-05")
+    time_machine.move_to(now)
+    api_path = poll.replace("event", "events")
+    etag = visitor.get(api_path)["ETag"]
+
+    response = submit(visitor, poll, begin=begin, repeat="fortnightly", until="2030-02-28")
+
+    assert (response.status_code, response["Location"]) == (302, poll)
+    assert visitor.get(api_path)["ETag"] == etag
+
+
+@pytest.mark.parametrize(
+    ("typed", "question"),
+    [
+        ({"begin": "2030-02-19T09:15"}, "Reschedule this meeting?"),
+        ({"begin": "2030-02-19T09:00", "until": "2030-03-05"}, "Reschedule this meeting?"),
+        ({"drop": "1"}, "Cancel the scheduled time?"),
+    ],
+)
+def test_change_during_the_last_meeting_needs_a_confirmation(
+    visitor: Client, poll: str, time_machine: Any, typed: dict[str, str], question: str
+) -> None:
+    submit(visitor, poll, begin="2030-01-08T09:00", **FORTNIGHTLY)
+    time_machine.move_to("2030-02-19T08:30Z")
+
+    assert question in submit(visitor, poll, **typed).text
+
+
 def test_last_date_is_in_the_time_zone_of_the_page(visitor: Client, poll: str) -> None:
     submit(visitor, poll, begin="2030-01-08T09:00", **FORTNIGHTLY)
     visitor.cookies[TIMEZONE_COOKIE] = "Pacific/Honolulu"

@@ -17,7 +17,7 @@ from user_service.contrib.events import store as event_store
 from user_service.contrib.events.exceptions import NotFree, OutsideHours
 from user_service.contrib.events.formatting import format_meetings_value, format_schedule, format_truncated_list
 from user_service.contrib.events.models import Event, EventAggregate, Slot
-from user_service.contrib.events.models.changes import IfBusy, compute_dropped_meetings
+from user_service.contrib.events.models.changes import IfBusy, compute_dropped_meetings, keeps_upcoming_meetings
 from user_service.contrib.events.services.changes import preview_change
 from user_service.contrib.events.services.schedule import (
     ParticipantSelection,
@@ -80,11 +80,11 @@ class ScheduleView(ConfirmView):
     ) -> HttpResponse:
         """Schedule the poll, or ask for confirmation if that replaces another time or causes conflicts."""
         event = aggregate.event
+        if keeps_upcoming_meetings(event, new_event, timezone.now()):
+            return HttpResponseRedirect(event_path(event.id))  # saving would only remove the past dates
         # The confirmation is identified by the schedule that it replaces, so it becomes invalid if that changes.
         current_schedule = format_meetings_value(event.occurrences, event.meetings)
         if current_schedule and not self.is_confirmed(current_schedule):
-            if new_event == event:  # the form was submitted twice
-                return HttpResponseRedirect(event_path(event.id))
             return self.render_confirmation(self._build_reschedule_confirmation(event, new_event, current_schedule))
 
         if if_free is None or self.is_confirmed(_SCHEDULE_ANYWAY):
