@@ -8,7 +8,7 @@ from typing import IO, TYPE_CHECKING, Any
 import orjson
 from django.conf import settings
 from django.core.exceptions import RequestDataTooBig, TooManyFieldsSent, TooManyFilesSent
-from django.http import HttpRequest, QueryDict, RawPostDataException
+from django.http import QueryDict, RawPostDataException
 from rest_framework import parsers
 from rest_framework.exceptions import APIException, ParseError, UnsupportedMediaType
 from rest_framework.request import Request
@@ -17,6 +17,7 @@ from common.api.authentication import is_same_origin
 from common.api.exceptions import BodyTooLarge, InvalidRequest, WrappedAPIError
 from common.api.forms import parse_form
 from common.api.limits import MAX_BODY_BYTES, MAX_ECHOED_BYTES, MAX_NAME_LENGTH
+from common.api.raw_body import get_body_length
 
 if TYPE_CHECKING:  # REST framework imports the parsers while it defines the base class of views
     from common.api.views import ServiceView
@@ -105,10 +106,6 @@ def build_form_limit_error(exc: Exception) -> APIException:
     if isinstance(exc, TooManyFilesSent):
         return InvalidRequest(f"A form can have at most {settings.DATA_UPLOAD_MAX_NUMBER_FILES} files.")
     return InvalidRequest(f"A form or a query string can have at most {settings.DATA_UPLOAD_MAX_NUMBER_FIELDS} fields.")
-
-
-def get_body_length(request: HttpRequest) -> int:
-    return int(request.META.get("CONTENT_LENGTH") or 0)
 
 
 def get_body(request: Request, view: "ServiceView") -> dict[str, Any] | list[Any] | None:

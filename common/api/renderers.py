@@ -28,7 +28,8 @@ from common.api.forms import (
 )
 from common.api.limits import MAX_ECHOED_BYTES
 from common.api.offers import Offers
-from common.api.parsers import METHODS_WITH_BODY, FormParser, get_body, get_body_length
+from common.api.parsers import METHODS_WITH_BODY, FormParser, get_body
+from common.api.raw_body import get_body_length
 
 if TYPE_CHECKING:  # REST framework imports the renderers while it defines the base class of views
     from rest_framework.views import APIView
@@ -88,7 +89,9 @@ class BrowsableAPIRenderer(renderers.BrowsableAPIRenderer):
         self.offers = Offers(view, request, response)
         # A POST that creates no resource, such as a query, is usually edited and sent again.
         is_repeatable = request.method == "POST" and response.status_code == HTTPStatus.OK
-        self.kept_body = get_body(request, view) if is_repeatable or is_problem_document(data) else None
+        keeps_input = is_repeatable or is_problem_document(data)
+        self.kept_body = get_body(request, view) if keeps_input else None
+        self.kept_text = view.raw_text if keeps_input else ""
         return super().render(None if self.awaits_input else data, accepted_media_type, renderer_context)
 
     def _redirect_to_clean_query(self, view: "ServiceView", request: Request, response: Response) -> bool:
@@ -198,6 +201,9 @@ class BrowsableAPIRenderer(renderers.BrowsableAPIRenderer):
         """Return the JSON form, prefilled with the submitted body, the stored values, a query, or an example."""
         form = super().get_raw_data_form(data, view, method, request)
         if form is None or view.serializer_class is None:
+            return form
+        if self.kept_text and method == request.method:
+            form.initial.update(_content=self.kept_text, _content_type=request.content_type)
             return form
         body: Any = self.kept_body if method == request.method else None
         if body is None or (isinstance(body, FormBody) and body.errors):

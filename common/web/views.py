@@ -26,7 +26,7 @@ from common.api.exceptions import (
     get_retry_after,
 )
 from common.api.limits import MAX_BODY_BYTES, MAX_ECHOED_BYTES
-from common.api.parsers import get_body_length
+from common.api.raw_body import get_body_length
 from common.middleware import CSP_SELF, set_security_headers
 from common.web.i18n import activate_english, activate_language, translate_message
 from common.web.links import LOGIN_PATH, NEXT_PARAM, get_public_origins

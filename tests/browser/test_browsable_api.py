@@ -91,6 +91,23 @@ def test_raw_data_creates_a_user(users: str, open_page: OpenPage) -> None:
     assert requests.get(f"{users}/{NEW}", timeout=30).status_code == 200
 
 
+def test_raw_data_with_a_syntax_error_can_be_corrected(users: str, open_page: OpenPage) -> None:
+    text = f'{{\n  "email": "{NEW}",\n  "name": "</textarea><b>Eve",\n}}'
+    page = open_page(users)
+    page.get_by_role("link", name="Raw data").click()
+    form = page.locator("#post-generic-content-form")
+    form.get_by_label("Content:").fill(text)
+    form.get_by_role("button", name="POST").click()
+    expect(page.locator(".response-info")).to_contain_text("Invalid JSON")
+    expect(form.get_by_label("Content:")).to_have_value(text)
+    page.wait_for_load_state()
+
+    form.get_by_label("Content:").fill(text.replace(",\n}", "}"))
+    form.get_by_role("button", name="POST").click()
+
+    expect(page.get_by_text("HTTP 201 Created")).to_be_visible()
+
+
 def test_raw_data_replaces_a_week(system: System, ann: str, open_page: OpenPage) -> None:
     page = open_page(f"{system.users}{ann}/availability")
     page.get_by_role("link", name="Raw data").click()

@@ -13,6 +13,7 @@ from hypothesis import example, given
 from hypothesis import strategies as st
 from rest_framework.test import APIClient
 
+from common.api.limits import MAX_ECHOED_BYTES
 from common.domain import week
 from tests.support.pages import BROWSER
 from tests.support.problems import assert_problem
@@ -341,3 +342,37 @@ def test_form_reports_a_blank_day(client: APIClient) -> None:
     for page in (submit(client.put, ANN_WEEK, intervals=text), submit(client.post, "/users", **EVE, availability=text)):
         assert "is read as a day off: Tuesday." in page.text
     assert [interval["day"] for interval in client.get(ANN_WEEK).json()["intervals"]] == ["monday", "wednesday"]
+
+
+@pytest.mark.parametrize(
+    ("media_type", "text"),
+    [
+        ("application/json", '\n{\n  "intervals": [],\n}'),
+        ("application/json", '{"intervals": [], "intervals": []}'),
+        ("application/json", '"</textarea><script>alert(1)</script> &amp; ü"'),
+        ("application/json", "[" * MAX_ECHOED_BYTES),
+        ("text/calendar", "BEGIN:VCALENDAR"),
+    ],
+    ids=["trailing comma", "duplicate", "markup", "largest", "calendar"],
+)
+def test_raw_data_keeps_a_rejected_text(client: APIClient, media_type: str, text: str) -> None:
+    page = client.generic("PUT", ANN_WEEK, text, media_type, headers={"Accept": BROWSER})
+
+    assert page.status_code == 400
+    assert get_text(page.text, "_content") == f"\n{text}"  # browsers ignore the first line break
+    assert f'<option value="{media_type}" selected>' in page.text
+
+
+def test_raw_data_shows_bytes_that_are_not_utf_8_as_replacement_characters(client: APIClient) -> None:
+    page = client.generic("PUT", ANN_WEEK, b'{"\xff"', "application/json", headers={"Accept": BROWSER})
+
+    assert get_text(page.text, "_content") == '\n{"\ufffd"'
+
+
+def test_raw_data_omits_a_text_that_is_too_long(client: APIClient) -> None:
+    text = "[" * (MAX_ECHOED_BYTES + 1)
+
+    page = client.generic("PUT", ANN_WEEK, text, "application/json", headers={"Accept": BROWSER})
+
+    assert "The forms do not show what you sent" in page.text
+    assert "intervals" in json.loads(get_text(page.text, "_content"))
