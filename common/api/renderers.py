@@ -137,10 +137,16 @@ class BrowsableAPIRenderer(renderers.BrowsableAPIRenderer):
             context["text_errors"] = body.errors
         if not context.get("text_errors"):
             context["curl"] = build_curl_command(request, view, response.status_code)
+        is_get = request.method == "GET"
+        sends_query_form = False
         if query_class := view.query_serializer_class:
-            errors = _get_errors(data) if request.method == "GET" else []
-            query = parse_form(request.query_params, query_class)
-            context["query_form"] = build_submitted_form(query_class(), query, errors)
+            serializer, query = query_class(), parse_form(request.query_params, query_class)
+            context["query_form"] = build_submitted_form(serializer, query, _get_errors(data) if is_get else [])
+            sends_query_form = is_get and any(name in serializer.fields for name in query)
+        context["follows_form"] = sends_query_form or not is_get
+        # Such as an unknown or a hidden attendee. Unlike a 400, these errors name no field.
+        if sends_query_form and response.status_code in (HTTPStatus.FORBIDDEN, HTTPStatus.NOT_FOUND):
+            context["query_error"] = data["detail"]
         return context
 
     def get_breadcrumbs(self, request: Request) -> list[tuple[str, str]]:

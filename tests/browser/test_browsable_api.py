@@ -183,6 +183,25 @@ def test_form_is_collapsed_above_a_response(system: System, ann: str, open_page:
     expect(timezone_field).to_have_value("Europe/Berlyn")
 
 
+@pytest.mark.parametrize(
+    ("service", "path"), [("availability", "/availability/common"), ("suggestions", "/suggestions")]
+)
+def test_unknown_attendee_can_be_corrected_at_once(
+    system: System, bob: str, open_page: OpenPage, service: str, path: str
+) -> None:
+    page = open_page(getattr(system, service) + path, viewport={"width": 390, "height": 664})
+    attendees = page.get_by_label("Attendees (one per line)").first
+    attendees.fill("bbo@example.org")
+    page.get_by_role("button", name="Send").click()
+
+    expect(page.get_by_role("alert")).to_have_text("Error: Unknown attendees: bbo@example.org.")
+    expect(page.get_by_role("alert")).to_be_in_viewport()
+    expect(page.get_by_text("Go to the start page")).to_have_count(0)
+    attendees.fill(bob)
+    page.get_by_role("button", name="Send").click()
+    expect(page.get_by_text("HTTP 200 OK")).to_be_visible()
+
+
 def test_rare_fields_are_folded_unless_they_have_a_value_or_an_error(
     system: System, ann: str, open_page: OpenPage
 ) -> None:

@@ -79,6 +79,22 @@ def test_browser_gets_a_page_for_errors(client: APIClient, path: str, status: in
     assert text in page.content.decode()
 
 
+@pytest.mark.parametrize(
+    "path", ["/evnt/abc?as=Cleo", "/events/abc", f"/events/{'a' * 16}", f"/events/{'a' * 16}?format=api"]
+)
+def test_mistyped_link_leads_to_the_start_page(client: APIClient, path: str) -> None:
+    assert "Go to the start page" in browse(client, path).text
+
+
+def test_error_after_a_form_does_not_lead_to_the_start_page(client: APIClient, ann: dict[str, Any]) -> None:
+    form = {"email": ann["email"], "name": "Ann"}
+
+    page = client.post("/users", form, format="multipart", headers={"Accept": BROWSER, "Origin": "http://testserver"})
+
+    assert page.status_code == 409
+    assert "Go to the start page" not in page.text
+
+
 def get_curl_words(page: Any) -> list[str]:
     [command] = re.findall("<pre>(curl .*?)</pre>", page.text)
     return shlex.split(html.unescape(command))
