@@ -8,6 +8,7 @@ from common.domain.week import DAYS
 from user_service.timeparse import normalize_time, parse_ranges, parse_times
 
 WORKDAYS = DAYS[:5]
+ADVICE = "If that is wrong, add am or pm to both times."
 
 
 def ranges(text: str) -> list[tuple[str, ...]]:
@@ -195,7 +196,7 @@ def test_early_shift_is_read_as_written(times, start, end, has_warning):
     warnings = []
 
     assert parse_ranges(f"Mon {times}", warn=warnings.append) == [{"day": "monday", "start": start, "end": end}]
-    assert warnings == [f"'Mon {times}' is read as {start}-{end}. For the afternoon, add pm."] * has_warning
+    assert warnings == [f"'Mon {times}' is read as {start}-{end}. {ADVICE}"] * has_warning
 
 
 @pytest.mark.parametrize(
@@ -218,7 +219,26 @@ def test_hours_that_step_back_get_a_warning_if_they_could_be_an_afternoon(text, 
 
     parse_ranges(text, warn=warnings.append)
 
-    assert warnings == ([f"{guess}. For the afternoon, add pm."] if guess else [])
+    assert warnings == ([f"{guess}. {ADVICE}"] if guess else [])
+
+
+@pytest.mark.parametrize(
+    ("text", "plain_text", "guesses"),
+    [
+        ("Tue 7-9; Sat 10-2", "Tue 07-09; Sat 10-14", {"Tue 7-9": "07:00-09:00", "Sat 10-2": "10:00-14:00"}),
+        ("Mon-Wed 9-7; Thu 9-10", "Mon-Wed 9-19; Thu 09-10", {"Mon-Wed 9-7": "09:00-19:00", "Thu 9-10": "09:00-10:00"}),
+        ("Mon 6-8pm; Tue 6-8", "Mon 18-20; Tue 06-08", {"Tue 6-8": "06:00-08:00"}),
+        ("Mon 4-12; Tue 9am-5", "Mon 04-12; Tue 9-17", {"Mon 4-12": "04:00-12:00"}),
+        ("Mon 6-8pm; Tue 7-9, 13-17", "Mon 18-20; Tue 07-09, 13-17", {}),
+        ("Mon 6-8pm; Tue 07-09; Wed 7-9am; Thu 11-12:30", "Mon 18-20; Tue-Wed 07-09; Thu 11-12:30", {}),
+        ("Mon 6pm-8pm; Tue 6-8", "Mon 18-20; Tue 06-08", {}),
+    ],
+)
+def test_text_on_the_12_hour_clock_gets_a_warning_for_each_bare_morning(text, plain_text, guesses):
+    warnings = []
+
+    assert parse_ranges(text, warn=warnings.append) == parse_ranges(plain_text)
+    assert sorted(warnings) == sorted(f"{typed!r} is read as {hours}. {ADVICE}" for typed, hours in guesses.items())
 
 
 @pytest.mark.parametrize(

@@ -5,7 +5,7 @@ from functools import reduce
 from operator import or_
 
 from user_service.timeparse.daygroups import Group
-from user_service.timeparse.ranges import EARLIEST_USUAL_START, Range, check_half_of_day
+from user_service.timeparse.ranges import EARLIEST_USUAL_START, Range, check_half_of_day, format_guess
 
 
 def build_intervals(groups: Sequence[Group], warn: Callable[[str], None] | None) -> list[dict[str, str]]:
@@ -16,7 +16,7 @@ def build_intervals(groups: Sequence[Group], warn: Callable[[str], None] | None)
         for time_range in (time_range for group in groups for time_range in group.ranges if time_range.warning):
             warn(time_range.warning)
         for guess in _find_possible_afternoons(groups, first_groups):
-            warn(f"{guess.text!r} is read as {guess.start}-{guess.end}. For the afternoon, add pm.")
+            warn(format_guess(guess.text, guess.start, guess.end))
     return [
         {"day": day, "start": time_range.start, "end": time_range.end}
         for index, group in enumerate(groups)
@@ -57,7 +57,8 @@ def _find_first_groups(groups: Sequence[Group], warn: Callable[[str], None] | No
 
 
 def _find_possible_afternoons(groups: Sequence[Group], first_groups: Mapping[str, int]) -> Iterator[Range]:
-    """Yield the early shifts, and the mornings that follow later hours of one of their days."""
+    """Yield the early shifts, and the mornings that follow later hours of their day or are in a 12-hour text."""
+    uses_12_hour_clock = any(time_range.needs_12_hour_clock for group in groups for time_range in group.ranges)
     latest_starts: dict[str, str] = {}
     for index, group in enumerate(groups):
         days = [day for day in group.days if index >= first_groups.get(day, 0)]
@@ -66,6 +67,7 @@ def _find_possible_afternoons(groups: Sequence[Group], first_groups: Mapping[str
             start = time_range.start
             is_early_shift = start < EARLIEST_USUAL_START and not time_range.is_explicit and not has_24_hour_time
             steps_back = any(start < latest_starts.get(day, start) for day in days)
-            if is_early_shift or (steps_back and time_range.could_be_afternoon):
+            is_doubtful = steps_back or (uses_12_hour_clock and not has_24_hour_time)
+            if is_early_shift or (is_doubtful and time_range.could_be_afternoon):
                 yield time_range
             latest_starts.update({day: max(start, latest_starts.get(day, start)) for day in days})

@@ -32,6 +32,7 @@ class Range(NamedTuple):
         end: The end, as HH:MM.
         is_explicit: Whether the half of the day is clear, from am or pm, a leading zero, or an end from 13:00 on.
         has_24_hour_time: Whether the end was typed as 13:00 or later, or as midnight on a 24-hour clock.
+        needs_12_hour_clock: Whether only one time has am or pm, or the range is not valid as written.
         has_equal_times: Whether it was typed as 00:00-00:00, which some products write for a day off.
         warning: A message for the user if the half of the day is a guess, or else "".
     """
@@ -41,6 +42,7 @@ class Range(NamedTuple):
     end: str
     is_explicit: bool
     has_24_hour_time: bool
+    needs_12_hour_clock: bool
     has_equal_times: bool
     warning: str
 
@@ -106,7 +108,8 @@ def parse_range(text: str, groups: Sequence[str]) -> Range:
     if not start.is_valid or not end.is_valid:
         raise build_syntax_error(text)
     span = _find_span(start, end)
-    if span is None and bool(start.meridiem) != bool(end.meridiem):
+    has_one_meridiem = bool(start.meridiem) != bool(end.meridiem)
+    if span is None and has_one_meridiem:
         raise AmbiguousRangeError(f"{text!r} has am or pm on only one time. Add it to both, as in 9am-5pm.")
     if span is None:
         raise AmbiguousRangeError(
@@ -118,7 +121,7 @@ def parse_range(text: str, groups: Sequence[str]) -> Range:
     has_24_hour_time = not has_meridiem and is_as_written and span.end >= "13:00"
     warning = ""
     if not has_meridiem and not is_as_written:
-        warning = f"{text!r} is read as {span.start}-{span.end}. If that is wrong, add am or pm to both times."
+        warning = format_guess(text, span.start, span.end)
     elif _could_mean_noon(start, end):
         warning = f"{text!r} is read as {span.start}-{span.end}. For noon, write 12pm."
     return Range(
@@ -127,6 +130,7 @@ def parse_range(text: str, groups: Sequence[str]) -> Range:
         span.end,
         is_explicit=has_meridiem or start.hour.startswith("0") or span.end >= "13:00",
         has_24_hour_time=has_24_hour_time,
+        needs_12_hour_clock=has_one_meridiem or not is_as_written,
         has_equal_times=is_as_written and start.format() == end.format(),
         warning=warning,
     )
@@ -179,6 +183,11 @@ def check_half_of_day(ranges: Sequence[Range]) -> None:
                 "Write 13:00-17:00 or 1pm-5pm for the afternoon, and 01:00-05:00 for the night."
             )
         latest_start = max(latest_start, time_range.start)
+
+
+def format_guess(text: str, start: str, end: str) -> str:
+    """Return the warning for a range whose half of the day is a guess."""
+    return f"{text!r} is read as {start}-{end}. If that is wrong, add am or pm to both times."
 
 
 def build_syntax_error(part: str) -> ValueError:

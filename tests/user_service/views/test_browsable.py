@@ -203,7 +203,7 @@ def test_form_shows_how_the_availability_was_read(client: APIClient) -> None:
 
     for page in (submit(client.put, ANN_WEEK, intervals=text), submit(client.post, "/users", **EVE, availability=text)):
         assert page.status_code in (200, 201)
-        assert html.escape("'Mon-Fri 5-10' is read as 05:00-10:00. For the afternoon, add pm.") in page.text
+        assert html.escape("'Mon-Fri 5-10' is read as 05:00-10:00. If that is wrong, add am or pm") in page.text
         assert html.escape("'Fri 6-8' replaces the earlier hours of Friday.") in page.text
     assert client.get(ANN_WEEK).json()["intervals"][-1] == {"day": "friday", "start": "06:00", "end": "08:00"}
     assert "Warning:" not in submit(client.put, ANN_WEEK, intervals="Mon-Fri 9-17").text
