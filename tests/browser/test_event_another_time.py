@@ -123,6 +123,15 @@ def test_series_that_meets_today_continues_today(open_page: OpenPage, running: E
     assert requests.get(running.api, timeout=30).json()["slot"]["start"] == today.replace(hour=16).isoformat()
 
 
+def test_start_before_today_offers_no_past_date(open_page: OpenPage, running: Event, today: datetime) -> None:
+    page = open_form(open_page, running, str(today.tzinfo))
+
+    page.get_by_label("Starting on").fill(str(today.date() - timedelta(weeks=3)))
+    page.get_by_label("Repeat").select_option("Every week")
+
+    expect(page.locator("#best li").first).to_contain_text(f"From {today:%a %-d %b}")
+
+
 def test_series_that_keeps_its_time_keeps_its_past_dates(open_page: OpenPage, running: Event, today: datetime) -> None:
     etag = requests.get(running.api, timeout=30).headers["ETag"]
     page = open_form(open_page, running, str(today.tzinfo))

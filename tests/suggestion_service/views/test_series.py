@@ -243,6 +243,17 @@ def store_override(users, email, day, *intervals):
     requests.put(f"{users.url}/users/{email}/overrides/{day}", json=body, timeout=30).raise_for_status()
 
 
+def test_range_ends_where_others_are_absent_on_a_skipped_date(users, store_user, suggest):
+    ann, bob = (store_user(name, "tuesday 09-17", timezone="Europe/Berlin") for name in ("ann", "bob"))
+    store_override(users, ann, "2030-03-05", ("09:00", "12:00"))
+    store_override(users, bob, "2030-03-05", ("12:00", "17:00"))
+
+    (series,) = suggest(ann, bob, repeat="weekly", min_attendees=2, stretches=True, **SPRING)["suggestions"]
+
+    assert series["skipped_absences"] == {bob: ["2030-03-05"]}
+    assert [series[side][:16] for side in ("start", "end")] == ["2030-02-19T09:00", "2030-02-19T12:00"]
+
+
 def test_monthly_range_has_no_start_after_midnight(users, store_user, suggest):
     """The night of the first Thursday in February belongs to a series of second Fridays, such as 12 April."""
     nia = store_user("nia", "thursday 20-24", "friday 00-03")
