@@ -1,4 +1,4 @@
-# The whole system with a single Redis in the cluster: kubectl apply -k compose/kubernetes/one-redis
+# The whole system with a single Redis in the cluster. It has placeholders, so apply ../local instead: see ../README.md.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: w2meet

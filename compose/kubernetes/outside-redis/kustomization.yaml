@@ -1,5 +1,5 @@
-# The whole system with a Redis Cluster, or a Redis with Sentinels, that runs elsewhere:
-# kubectl apply -k compose/kubernetes/outside-redis
+# The whole system with a Redis Cluster, or a Redis with Sentinels, that runs elsewhere.
+# It has placeholders, so apply ../local instead: see ../README.md.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: w2meet
