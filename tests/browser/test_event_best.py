@@ -106,6 +106,21 @@ def test_longest_series_is_checked_until_its_last_date(open_page: OpenPage, syst
 
 
 @pytest.mark.extended
+def test_last_meeting_is_checked_although_it_ends_after_the_last_date(open_page: OpenPage, system: System) -> None:
+    """Dora is in Lagos, where 23:00 in Berlin is 22:00 from 31 March on."""
+    event = Event(system, dates=None, weekdays=["tuesday"], start="23:00", end="01:00", duration=120)
+    night = [("tuesday", "23:00", "24:00", False), ("wednesday", "00:00", "01:00", False)]
+    respond(event, "Ann", *night)
+    respond(event, "Dora", *night, timezone="Africa/Lagos")
+    page = open_page(event.organizer_link, timezone_id=TIMEZONE)
+
+    page.get_by_label("Starting on").fill("2030-03-01")
+    page.get_by_label("Until").fill("2030-04-02")
+
+    expect(page.locator("#best li").first).to_contain_text("Not each time: Dora (Tue 2 Apr)")
+
+
+@pytest.mark.extended
 @pytest.mark.parametrize(
     ("until", "message"),
     [

@@ -30,11 +30,12 @@ export async function loadSuggestions(baseUrl, groupData, formatters) {
     const start = getSearchStart(first, getDayStart);
     const end = repeat.value ? getDayEnd(until.value) || 0 : start + SINGLE_SEARCH_DAYS * DAY_MILLISECONDS;
     if (end <= start) return [gettext("Choose a last date after the start.")];
-    if (toEventTime(end) - toEventTime(start) > MAX_SERIES_DAYS * DAY_MILLISECONDS) {
-      return [gettext("This series is too long. Choose a last date less than a year after its start.")];
-    }
+    const spareTime = MAX_SERIES_DAYS * DAY_MILLISECONDS - (toEventTime(end) - toEventTime(start));
+    if (spareTime < 0) return [gettext("This series is too long. Choose a last date less than a year after its start.")];
+    // A meeting that starts on the last date is booked, even if it ends after midnight.
+    const overrun = groupData.isAboutDays ? 0 : Math.min((groupData.duration - 1) * MINUTE_MILLISECONDS, spareTime);
     url.searchParams.set("start", new Date(start).toISOString());
-    url.searchParams.set("end", new Date(end).toISOString());
+    url.searchParams.set("end", new Date(end + overrun).toISOString());
     if (repeat.value) url.searchParams.set("repeat", repeat.value);
     else url.searchParams.delete("repeat");
   }
