@@ -10,6 +10,7 @@ from django.http import QueryDict
 from common.domain import timezones
 from common.domain.recurrence import FREQUENCIES, WEEKLY, get_period
 from common.domain.timezones import DAY, format_rfc3339, get_day_bounds, to_local
+from common.domain.window import MAX_SERIES_DAYS
 from user_service.contrib.events.models import Event
 from user_service.contrib.pages.forms.schedule import parse_local_time
 from user_service.contrib.pages.local_times import to_event_until, to_page_until
@@ -53,6 +54,8 @@ def _build_series_fields(event: Event, tz: ZoneInfo, now: datetime) -> dict[str,
     first = max(today, to_local(week_start, tz).date())
     if event.series:
         repeat, until = event.series.repeat, to_page_until(event.series.until, start, event.tz, tz)
+        earliest_searchable = date.fromisoformat(until) - (MAX_SERIES_DAYS - 1) * DAY
+        first = max(first, min(earliest_searchable, to_local(start, tz).date()))
     else:
         repeat, until = "", str(_last_day_of_month(first, _DEFAULT_SERIES_MONTHS))
     return {"repeat": repeat, "first": str(first), "until": until, "week_start": format_rfc3339(week_start, tz)}
