@@ -153,3 +153,16 @@ def test_series_starts_on_a_date_whose_midnight_occurs_twice(open_page: OpenPage
     page.get_by_label("Until").fill("2030-12-01")
 
     expect(page.locator("#best li").first).to_contain_text("From Sun 3 Nov")
+
+
+@pytest.mark.extended
+def test_list_has_the_dates_that_the_browser_restores_after_back(open_page: OpenPage, lesson: Event) -> None:
+    page = open_page(lesson.organizer_link, timezone_id=TIMEZONE)
+    page.get_by_label("Starting on").fill("2030-05-01")
+    page.get_by_label("Until").fill("2030-07-31")
+    page.get_by_role("link", name="Edit poll").click()
+
+    page.go_back()
+
+    expect(page.get_by_label("Starting on")).to_have_value("2030-05-01")
+    expect(page.locator("#best li").first).to_contain_text("From Tue 7 May")

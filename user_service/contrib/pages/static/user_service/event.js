@@ -78,11 +78,13 @@ async function refresh() {
   if (idleSections.some(({ id }) => id === "group")) renderGroup();
 }
 
+const getScheduleFields = () => [...document.querySelectorAll("#agree [data-kept] :is(input, select)")];
+
 /** Adds what the organizer has entered to a link that shows this page in another time zone. */
 function keepScheduleFields({ currentTarget: link }) {
   const url = new URL(link.href);
   const pageParams = new URLSearchParams(location.search);
-  for (const field of document.querySelectorAll("#agree [data-kept] :is(input, select)")) {
+  for (const field of getScheduleFields()) {
     if (!isChanged(field) && !pageParams.has(field.name)) continue;
     url.searchParams.set(field.name, field.value);
     url.searchParams.set("typed_in", eventData.timezone);
@@ -98,6 +100,6 @@ if (claimTab()) {
   updateResponseForm = responseForm && enableAutosave(responseForm, refresh);
   setInterval(refresh, POLL_MILLISECONDS);
   document.addEventListener("visibilitychange", refresh);
-  // After Back, the browser restores the organizer's selections only at this point.
-  addEventListener("pageshow", () => { if ([...document.querySelectorAll("[data-kept] select")].some(isChanged)) renderGroup(); });
+  // After Back, the browser restores what the organizer has entered only at this point.
+  addEventListener("pageshow", () => { if (getScheduleFields().some(isChanged)) renderGroup(); });
 }
