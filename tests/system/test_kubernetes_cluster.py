@@ -12,6 +12,7 @@ from typing import Any, Self
 import pytest
 import requests
 
+from common import __version__
 from compose.launcher.config import SERVICES
 from tests.support.backups import BACKUP_CHECKS, Operator
 from tests.support.certificates import create_server_context
@@ -157,6 +158,12 @@ def test_users_get_a_suggestion(browser: requests.Session) -> None:
     assert response.json()["suggestions"] != [], response.text
     assert browser.get(f"https://{HOST}/start", timeout=60).ok
     assert browser.get(f"https://{HOST}/suggestions/health", timeout=60).ok
+
+
+def test_last_step_of_an_upgrade_shows_the_version_of_every_image(browser: requests.Session) -> None:
+    _, *deployments = kubectl("get deploy -o wide").splitlines()
+
+    assert [f":{__version__} " in row for row in deployments] == [True] * len([*SERVICES, READER, "gateway"])
 
 
 def find_pods() -> set[str]:
