@@ -138,8 +138,9 @@ def test_change_during_the_last_meeting_needs_a_confirmation(
     assert question in submit(visitor, poll, **typed).text
 
 
-@pytest.mark.parametrize("until", ["2031-01-08", "2031-01-09"])
-def test_series_of_a_year_starts_late_enough_for_a_search(visitor: Client, poll: str, until: str) -> None:
+@pytest.mark.parametrize("until", ["2031-01-07", "2031-01-09"])
+def test_search_for_a_series_of_a_year_starts_with_its_next_meeting(visitor: Client, poll: str, until: str) -> None:
+    """From the Monday before it, the window would be too long."""
     submit(visitor, poll, begin="2030-01-08T09:00", repeat="weekly", until=until)
 
     assert read_fields(visitor, f"{poll}?another") == {"repeat": "weekly", "first": "2030-01-08", "until": until}

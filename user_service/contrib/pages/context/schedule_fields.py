@@ -54,7 +54,8 @@ def _build_series_fields(event: Event, tz: ZoneInfo, now: datetime) -> dict[str,
     first = max(today, to_local(week_start, tz).date())
     if event.series:
         repeat, until = event.series.repeat, to_page_until(event.series.until, start, event.tz, tz)
-        earliest_searchable = date.fromisoformat(until) - (MAX_SERIES_DAYS - 1) * DAY
+        # A search also covers the last date, and needs a spare day for a meeting that ends after it, or for DST.
+        earliest_searchable = date.fromisoformat(until) - (MAX_SERIES_DAYS - 2) * DAY
         first = max(first, min(earliest_searchable, to_local(start, tz).date()))
     else:
         repeat, until = "", str(_last_day_of_month(first, _DEFAULT_SERIES_MONTHS))
