@@ -138,6 +138,15 @@ def test_change_during_the_last_meeting_needs_a_confirmation(
     assert question in submit(visitor, poll, **typed).text
 
 
+def test_replacing_a_series_that_is_over_needs_a_confirmation(visitor: Client, poll: str, time_machine: Any) -> None:
+    submit(visitor, poll, begin="2030-01-08T09:00", **FORTNIGHTLY)
+    time_machine.move_to("2030-02-20T12:00Z")
+
+    page = submit(visitor, poll, begin="2030-02-12T09:00", repeat="weekly", until="2030-02-21")
+
+    assert "Reschedule this meeting?" in page.text
+
+
 @pytest.mark.parametrize("until", ["2031-01-07", "2031-01-09"])
 def test_search_for_a_series_of_a_year_starts_with_its_next_meeting(visitor: Client, poll: str, until: str) -> None:
     """From the Monday before it, the window would be too long."""
