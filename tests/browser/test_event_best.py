@@ -166,3 +166,15 @@ def test_list_has_the_dates_that_the_browser_restores_after_back(open_page: Open
 
     expect(page.get_by_label("Starting on")).to_have_value("2030-05-01")
     expect(page.locator("#best li").first).to_contain_text("From Tue 7 May")
+
+
+@pytest.mark.extended
+def test_script_lists_times_in_a_page_without_the_duration(open_page: OpenPage, lesson: Event) -> None:
+    """During a rolling upgrade, a page of 1.14 can get this release's script."""
+    page = open_page(lesson.organizer_link, timezone_id=TIMEZONE)
+    page.locator("#group").evaluate("group => delete group.dataset.duration")
+
+    page.get_by_label("Starting on").fill("2030-05-01")
+    page.get_by_label("Until").fill("2030-07-31")
+
+    expect(page.locator("#best")).to_contain_text("From Tue 7 May")

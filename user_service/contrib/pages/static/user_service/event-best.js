@@ -32,8 +32,9 @@ export async function loadSuggestions(baseUrl, groupData, formatters) {
     if (end <= start) return [gettext("Choose a last date after the start.")];
     const spareTime = MAX_SERIES_DAYS * DAY_MILLISECONDS - (toEventTime(end) - toEventTime(start));
     if (spareTime < 0) return [gettext("This series is too long. Choose a last date less than a year after its start.")];
-    // A meeting that starts on the last date is booked, even if it ends after midnight.
-    const overrun = groupData.isAboutDays ? 0 : Math.min((groupData.duration - 1) * MINUTE_MILLISECONDS, spareTime);
+    // A meeting that starts on the last date is booked, even if it ends after midnight. A page of 1.14 has no duration.
+    const { duration, isAboutDays: isAllDay } = groupData;
+    const overrun = duration && !isAllDay ? Math.min((duration - 1) * MINUTE_MILLISECONDS, spareTime) : 0;
     url.searchParams.set("start", new Date(start).toISOString());
     url.searchParams.set("end", new Date(end + overrun).toISOString());
     if (repeat.value) url.searchParams.set("repeat", repeat.value);
