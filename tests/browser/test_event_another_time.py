@@ -123,6 +123,21 @@ def test_series_that_meets_today_continues_today(open_page: OpenPage, running: E
     assert requests.get(running.api, timeout=30).json()["slot"]["start"] == today.replace(hour=16).isoformat()
 
 
+def test_range_that_starts_now_says_how_to_get_earlier_times(
+    open_page: OpenPage, running: Event, today: datetime
+) -> None:
+    page = open_form(open_page, running, str(today.tzinfo))
+    page.get_by_label("Repeat").select_option("Every week")
+    series = page.locator("#best li").first
+    expect(series).to_contain_text(f"From {today:%a %-d %b}")
+    expect(series).to_contain_text("Earlier times may work if you start on a later date")
+
+    page.get_by_label("Starting on").fill(str(today.date() + timedelta(days=1)))
+
+    expect(series).to_contain_text("between 09:00 and 17:00")
+    expect(series).not_to_contain_text("Earlier times")
+
+
 def test_start_before_today_offers_no_past_date(open_page: OpenPage, running: Event, today: datetime) -> None:
     page = open_form(open_page, running, str(today.tzinfo))
 

@@ -152,6 +152,8 @@ async function renderSuggestions(result, groupData, formatters) {
       ? formatSeriesDetails(suggestion, participants, hasQuorum, formatEventDay)
       : [formatAttendance(suggestion, hasQuorum), formatIfNeeded(suggestion)];
     if (repeat === "weekly") lines.unshift(interpolate(gettext("From %(time)s"), { time: formatEventDay(suggestion.start.slice(0, 16)) }));
+    const startsNow = !isAllDay && Date.parse(suggestion.start) <= Date.now() + START_STEP_MILLISECONDS;
+    if (repeat && canSchedule && startsNow) lines.push(gettext("Earlier times may work if you start on a later date"));
     const description = createElement("span", {}, createElement("b", { textContent: title }));
     for (const line of lines.filter(Boolean)) {
       description.append(createElement("br"), createElement("span", { className: "small", textContent: line }));
