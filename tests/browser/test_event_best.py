@@ -178,3 +178,29 @@ def test_script_lists_times_in_a_page_without_the_duration(open_page: OpenPage, 
     page.get_by_label("Until").fill("2030-07-31")
 
     expect(page.locator("#best")).to_contain_text("From Tue 7 May")
+
+
+@pytest.mark.extended
+def test_list_explains_why_a_user_is_absent_after_a_year(open_page: OpenPage, system: System, bob: str) -> None:
+    notice = "A stored week answers only for the next 12 months"
+    event = Event(system, dates=None, weekdays=["monday"])
+    event.respond("Dora", "10:00", "14:00", "monday")
+    first = now().date() + timedelta(weeks=35, days=-now().weekday())
+    page = open_page(event.organizer_link, timezone_id=TIMEZONE)
+    page.get_by_label("Starting on").fill(str(first))
+    page.get_by_label("Until").fill(str(first + timedelta(weeks=40)))
+    best = page.locator("#best")
+    expect(best).to_contain_text(f"From Mon {first:%-d %b}")
+    expect(best).not_to_contain_text(notice)
+
+    requests.put(f"{event.api}/people/Bob", json={"email": bob}, timeout=30).raise_for_status()
+    page.evaluate(SWITCH_TAB)
+
+    expect(best).to_contain_text("Not each time: Bob")
+    expect(best).to_contain_text(notice)
+
+    page.get_by_label("Until").fill(str(first + timedelta(weeks=16)))
+
+    expect(best).not_to_contain_text("Not each time")
+    expect(best).to_contain_text("Both people who answered can come")
+    expect(best).not_to_contain_text(notice)

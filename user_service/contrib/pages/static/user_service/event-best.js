@@ -26,12 +26,17 @@ export async function loadSuggestions(baseUrl, groupData, formatters) {
   const { getDayStart, getDayEnd, toEventTime } = formatters;
   const url = new URL(baseUrl);
   const { repeat, first, until } = document.getElementById("agree")?.elements ?? {};
+  const notices = [];
   if (repeat) {
     const start = getSearchStart(first, getDayStart);
     const end = repeat.value ? getDayEnd(until.value) || 0 : start + SINGLE_SEARCH_DAYS * DAY_MILLISECONDS;
     if (end <= start) return [gettext("Choose a last date after the start.")];
     const spareTime = MAX_SERIES_DAYS * DAY_MILLISECONDS - (toEventTime(end) - toEventTime(start));
     if (spareTime < 0) return [gettext("This series is too long. Choose a last date less than a year after its start.")];
+    if (groupData.horizonDays && end > Date.now() + groupData.horizonDays * DAY_MILLISECONDS) {
+      const text = gettext("A stored week answers only for the next 12 months. After that, people who use one count as absent. Choose earlier dates, or ask them to answer by hand.");
+      notices.push(createElement("p", { className: "notice unsure" }, text));
+    }
     // A meeting that starts on the last date is booked, even if it ends after midnight. A page of 1.14 has no duration.
     const { duration, isAboutDays: isAllDay } = groupData;
     const overrun = duration && !isAllDay ? Math.min((duration - 1) * MINUTE_MILLISECONDS, spareTime) : 0;
@@ -40,7 +45,7 @@ export async function loadSuggestions(baseUrl, groupData, formatters) {
     if (repeat.value) url.searchParams.set("repeat", repeat.value);
     else url.searchParams.delete("repeat");
   }
-  return renderSuggestions(await fetchJson(url), groupData, formatters);
+  return [...notices, ...await renderSuggestions(await fetchJson(url), groupData, formatters)];
 }
 
 /** Returns an option for each possible start within a suggestion. Without `minutes`, the meeting fills all of it. */
