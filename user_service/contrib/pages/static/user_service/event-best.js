@@ -34,7 +34,7 @@ export async function loadSuggestions(baseUrl, groupData, formatters) {
     const spareTime = MAX_SERIES_DAYS * DAY_MILLISECONDS - (toEventTime(end) - toEventTime(start));
     if (spareTime < 0) return [gettext("This series is too long. Choose a last date less than a year after its start.")];
     if (groupData.horizonDays && end > Date.now() + groupData.horizonDays * DAY_MILLISECONDS) {
-      const text = gettext("A stored week answers only for the next 12 months. After that, people who use one count as absent. Choose earlier dates, or ask them to answer by hand.");
+      const text = gettext("A stored week answers only for the next 12 months. After that, people who use one count as absent. Choose earlier dates.");
       notices.push(createElement("p", { className: "notice unsure" }, text));
     }
     // A meeting that starts on the last date is booked, even if it ends after midnight. A page of 1.14 has no duration.
