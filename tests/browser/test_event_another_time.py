@@ -127,14 +127,14 @@ def test_range_that_starts_now_says_how_to_get_earlier_times(
     open_page: OpenPage, running: Event, today: datetime
 ) -> None:
     page = open_form(open_page, running, str(today.tzinfo))
-    page.get_by_label("Repeat").select_option("Every week")
+    second_date = today.date() + timedelta(weeks=2)
     series = page.locator("#best li").first
-    expect(series).to_contain_text(f"From {today:%a %-d %b}")
-    expect(series).to_contain_text("Earlier times may work if you start on a later date")
+    expect(series).to_contain_text(f"Earlier times may work if you start on {second_date:%a %-d %b}")
 
-    page.get_by_label("Starting on").fill(str(today.date() + timedelta(days=1)))
+    page.get_by_label("Starting on").fill(str(second_date))
 
     expect(series).to_contain_text("between 09:00 and 17:00")
+    expect(series).to_contain_text(f"{second_date:%a %-d %b}")
     expect(series).not_to_contain_text("Earlier times")
 
 

@@ -139,7 +139,7 @@ function formatSeriesDetails(series, participants, hasQuorum, formatEventDay) {
 /** Returns the nodes for a response of suggestion-service. `groupData` is the dataset of #group. */
 async function renderSuggestions(result, groupData, formatters) {
   const { areComplete: hasQuorum, isAboutDays: isAllDay, isAlone, hasUnsure: hasIfNeeded } = groupData;
-  const { formatEventDay, formatSlot, formatWeeklySlot, parseEventTime } = formatters;
+  const { formatDay, formatEventDay, formatSlot, formatWeeklySlot, parseEventTime } = formatters;
   const { duration, repeat, attendees, optional_attendees: optionalAttendees = [] } = result;
   const participants = [...attendees, ...optionalAttendees];
   // Show the best suggestion, and all others that suit at least half of the participants. Times that suit only one
@@ -158,7 +158,11 @@ async function renderSuggestions(result, groupData, formatters) {
       : [formatAttendance(suggestion, hasQuorum), formatIfNeeded(suggestion)];
     if (repeat === "weekly") lines.unshift(interpolate(gettext("From %(time)s"), { time: formatEventDay(suggestion.start.slice(0, 16)) }));
     const startsNow = !isAllDay && Date.parse(suggestion.start) <= Date.now() + START_STEP_MILLISECONDS;
-    if (repeat && canSchedule && startsNow) lines.push(gettext("Earlier times may work if you start on a later date"));
+    const [secondStart] = listOccurrences?.(suggestion)[1] ?? [];
+    if (canSchedule && startsNow && secondStart) {
+      const day = formatDay(secondStart * MINUTE_MILLISECONDS);
+      lines.push(interpolate(gettext("Earlier times may work if you start on %(day)s"), { day }));
+    }
     const description = createElement("span", {}, createElement("b", { textContent: title }));
     for (const line of lines.filter(Boolean)) {
       description.append(createElement("br"), createElement("span", { className: "small", textContent: line }));

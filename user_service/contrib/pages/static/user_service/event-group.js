@@ -99,8 +99,8 @@ function createFormatters({ zone, eventZone, clocks, isAboutDays: isAllDay }) {
   const getDayEnd = (date) => fromLocal(`${date}T24:00`, pageTransitions);
 
   return {
-    getTimeFormatter, formatDayPrefix, formatSlot, formatWeeklySlot, formatTimeRange, formatEventDay, parseEventTime,
-    toEventTime, getDayStart, getDayEnd,
+    getTimeFormatter, formatDay, formatDayPrefix, formatSlot, formatWeeklySlot, formatTimeRange, formatEventDay,
+    parseEventTime, toEventTime, getDayStart, getDayEnd,
   };
 }
 
