@@ -224,7 +224,11 @@ def test_each_start_of_a_range_books_what_the_range_promises(case: Case, ranges:
         promised = case.search(to_local(start))
         for number in range((end - start - duration) // QUARTER + 1):
             offered = start + number * QUARTER
-            for booked in poll.schedule(offered, duration, repeat, until):
+            booked_starts = poll.schedule(offered, duration, repeat, until)
+            promised_starts = [to_local(offered) + weeks * WEEK for weeks in promised if weeks >= 0]
+            expected = {local for local in promised_starts if local.date() <= until and not is_skipped_by_dst(local)}
+            assert expected <= set(map(to_local, booked_starts))
+            for booked in booked_starts:
                 weeks = round((booked - offered) / WEEK)
                 if not is_skipped_by_dst(to_local(start) + weeks * WEEK):  # a range says nothing about that date
                     assert poll.get_attendance(booked, duration) == promised.get(weeks), f"{offered} books {booked}"
