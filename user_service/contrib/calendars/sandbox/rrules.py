@@ -43,6 +43,7 @@ _WEEKDAYS = {str(day): day for day in (rrule.MO, rrule.TU, rrule.WE, rrule.TH, r
 _BYDAY_VALUE = re.compile(r"([+-]?\d{1,2})?(MO|TU|WE|TH|FR|SA|SU)[A-Z]*", re.ASCII)
 _NUMBER = re.compile(r"[+-]?\d{1,3}", re.ASCII)
 _DAY_FILTERS = {"byweekday", "bymonthday", "byyearday"}
+_DATE_FILTERS = {*_DAY_FILTERS, "bymonth", "byweekno", "bysetpos"}
 _TIME_PART_VALUES = {"BYHOUR": range(24), "BYMINUTE": range(60), "BYSECOND": range(60)}
 # These parts also accept negative values, which count from the end.
 _SIGNED_PART_LIMITS = {"BYSETPOS": 366, "BYMONTHDAY": 31, "BYYEARDAY": 366, "BYWEEKNO": 53}
@@ -97,6 +98,9 @@ class RecurrenceRule:
 
     def _get_explicit_filters(self, start: datetime) -> dict[str, Any]:
         """Return the filters with the days that `start` implies, so that the expansion can begin on another date."""
+        if self.frequency == rrule.YEARLY and (self.filters.keys() & _DATE_FILTERS) == {"bymonthday"}:
+            # Calendar programs write a birthday with BYMONTHDAY alone, which dateutil would apply to every month.
+            return {"bymonth": start.month, **self.filters}
         if self.filters.keys() & _DAY_FILTERS:
             return self.filters
         if self.frequency == rrule.WEEKLY or "byweekno" in self.filters:
@@ -149,6 +153,9 @@ def parse_rrule(
     numbers = {name: int(value) for name, value in raw_numbers.items() if re.fullmatch(r"\d{1,9}", value, re.ASCII)}
     week_start = parts.pop("WKST", "MO")
     is_complete &= len(numbers) == len(raw_numbers) and week_start in _WEEKDAYS
+    if stray_part := _find_stray_part(frequency, parts):
+        del parts[stray_part]
+        is_complete = False
 
     filters: dict[str, Any] = {}
     for name, value in parts.items():
@@ -168,9 +175,29 @@ def parse_rrule(
         count=numbers.get("COUNT"),
         until=until,
         week_start=_WEEKDAYS.get(week_start, rrule.MO).weekday,
-        filters=filters,
+        filters=_unite_weekdays(frequency, filters),
     )
     return rule, is_complete
+
+
+def _find_stray_part(frequency: int, parts: dict[str, str]) -> str | None:
+    """Return a part that RFC 5545 forbids and Apple Calendar ignores. Other forbidden parts do limit the dates."""
+    if frequency == rrule.MONTHLY and "BYYEARDAY" in parts and "BYMONTHDAY" in parts:
+        return "BYYEARDAY"
+    if frequency == rrule.WEEKLY and "BYMONTHDAY" in parts and "BYDAY" not in parts:
+        return "BYMONTHDAY"
+    return None
+
+
+def _unite_weekdays(frequency: int, filters: dict[str, Any]) -> dict[str, Any]:
+    """Rewrite BYDAY=MO,-1WE as 1MO,...,5MO,-1WE, because dateutil intersects plain and numbered weekdays."""
+    weekdays = set(filters.get("byweekday", ()))
+    numbered = {day for day in weekdays if day.n}
+    if not numbered:
+        return filters
+    max_ordinal = 53 if frequency == rrule.YEARLY and "bymonth" not in filters else 5  # in a year, or in a month
+    expanded = {day(ordinal) for day in weekdays - numbered for ordinal in range(1, max_ordinal + 1)}
+    return {**filters, "byweekday": list(numbered | expanded)}
 
 
 def _split_rule(text: str) -> dict[str, str]:

@@ -46,8 +46,11 @@ class Rule:
 
     def iter_days(self, first: date) -> Iterator[date]:
         """Yield the matching days from the first on."""
+        keeps_month = self.frequency == "YEARLY" and not (self.months or self.weekdays or self.position)
         for ahead in range(EXPANDED_DAYS):
             day = first + timedelta(ahead)
+            if keeps_month and day.month != first.month:
+                continue
             if self._matches_interval(day, first) and self._matches_filters(day) and self._matches_position(day):
                 yield day
 

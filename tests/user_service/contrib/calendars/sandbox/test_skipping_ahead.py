@@ -33,7 +33,8 @@ def series(draw: st.DrawFn) -> tuple[str, datetime]:
     start = draw(any_start | special).replace(microsecond=0)
     frequency = draw(st.sampled_from(["YEARLY", "MONTHLY"]))
     parts = draw(st.sampled_from(DAY_PARTS + (YEARLY_PARTS if frequency == "YEARLY" else [])))
-    if parts not in YEARLY_PARTS and draw(st.booleans()):
+    needs_month = frequency == "YEARLY" and parts.startswith(";BYMONTHDAY")  # dateutil would take every month
+    if needs_month or (parts not in YEARLY_PARTS and draw(st.booleans())):
         parts += f";BYMONTH={start.month},{draw(st.integers(1, 12))}"
     parts += draw(st.sampled_from(["", "", ";BYHOUR=0,23", ";COUNT=40", ";WKST=SU"]))
     return f"FREQ={frequency};INTERVAL={draw(st.sampled_from([1, 1, 2, 3, 5, 18]))}{parts}", start
@@ -51,7 +52,7 @@ def test_occurrences_match_the_plain_expansion(rule_and_start: tuple[str, dateti
     assert list(rule.expand(start, until, earliest)) == expected
 
 
-@pytest.mark.parametrize("frequency", ["YEARLY;BYMONTHDAY=1", "MONTHLY;BYMONTHDAY=1", "WEEKLY;BYDAY=TU", "DAILY"])
+@pytest.mark.parametrize("frequency", ["YEARLY;BYYEARDAY=1", "MONTHLY;BYMONTHDAY=1", "WEEKLY;BYDAY=TU", "DAILY"])
 def test_first_day_keeps_occurrences_before_the_time_of_the_start(frequency: str) -> None:
     start, earliest, until = map(datetime.fromisoformat, ("2000-02-29 09:30", "2030-01-01 00:00", "2030-01-02 00:00"))
     rule, _ = parse_rrule(f"FREQ={frequency};BYHOUR=0,23;WKST=TU", datetime.fromisoformat, is_all_day=False)
