@@ -139,6 +139,23 @@ def test_tab_declines_and_rejoins_for_its_participant(ben: Page, event: Event) -
     expect_visitor(ben, "Ben")
 
 
+def test_personal_link_of_a_tab_undoes_its_decline_elsewhere(ben: Page, event: Event, open_page: OpenPage) -> None:
+    event.schedule("09:00", "10:00")
+    ben.reload()
+    expect_visitor(ben, "Ben")
+    link = ben.get_by_label("Your personal link", exact=True).first.input_value()
+    ben.get_by_role("button", name="Decline").click()
+    expect(ben.get_by_text("You can undo this later.")).to_be_visible()
+    ben.get_by_role("button", name="Decline").click()
+    expect(ben.get_by_text("You declined this meeting.")).to_be_visible()
+
+    other_device = open_page(link, timezone_id=TIMEZONE)
+    other_device.get_by_role("button", name="I can come after all").click()
+
+    expect(other_device.get_by_role("button", name="Decline")).to_be_visible()
+    assert event.hours("Ben") == ["10:00-11:00"]
+
+
 def test_tab_of_the_organizer_still_manages_the_poll(open_page: OpenPage, event: Event) -> None:
     event.respond("Ben", "10:00", "11:00")
     page = open_page(event.organizer_link, timezone_id=TIMEZONE)

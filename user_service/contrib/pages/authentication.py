@@ -139,6 +139,6 @@ def get_identities(request: HttpRequest, aggregate: EventAggregate) -> dict[str,
 
 
 def is_valid_key(aggregate: EventAggregate, key: str | None) -> bool:
-    """Return whether the key belongs to the organizer or to a participant."""
+    """Return whether the key belongs to the organizer or to a participant, even one who has declined."""
     credentials = Credentials(key=key)
-    return credentials.is_organizer(aggregate.event) or credentials.get_own_participant(aggregate) is not None
+    return credentials.is_organizer(aggregate.event) or _get_visitor(aggregate, credentials) is not None

@@ -10,6 +10,7 @@ from rest_framework.exceptions import PermissionDenied
 
 from common.api.exceptions import Conflict
 from tests.support.access import ANN, BOB, ROOT, APIRequest, CreateToken, auth_headers
+from tests.support.event_pages import press
 from user_service.access.authentication import authenticate_token
 from user_service.access.models import ADMINISTRATOR, Scope
 from user_service.contrib.calendars.models import Calendar, CalendarKind, CalendarState, MissingCalendar
@@ -116,6 +117,47 @@ def test_stranger_gets_no_personal_link_and_responds_only_for_themselves(poll: s
     assert browser.post(f"{path}?person=", {"name": "Eve", "timezone": "UTC"})["Location"] == path
 
     assert f"{path}#{STRANGER}" in browser.get(path).text
+
+
+def test_guest_undoes_a_decline_with_their_personal_link(poll: str, ann: str, api_request: APIRequest) -> None:
+    path, other_device = f"/event/{poll}", Client()
+    api_request("PUT", f"/events/{poll}/slot", ann, SLOT)
+    visit(DAN).post(f"{path}/people", {"remove": "Dan", "sure": "remove"})
+
+    page = other_device.post(f"{path}/key", {"key": f"{path}#{DAN}"}, follow=True)
+
+    assert "You declined this meeting." in page.text
+    assert f"{path}#{DAN}" in page.text
+    assert "<bdi>Dan</bdi>" not in visit(CLEO).get(path).text
+    press(other_device, f"{path}/people", page, "I can come after all")
+    assert set(store.get(poll).participants) == {"cleo", "dan"}
+
+
+@pytest.mark.parametrize("had_declined", [False, True])
+def test_personal_link_of_a_removed_guest_is_invalid(
+    poll: str, ann: str, api_request: APIRequest, had_declined: bool
+) -> None:
+    path, removal = f"/event/{poll}", {"remove": "Dan", "sure": "remove"}
+    api_request("PUT", f"/events/{poll}/slot", ann, SLOT)
+    if had_declined:
+        visit(DAN).post(f"{path}/people", removal)
+        visit(DAN).post(f"{path}/people", {"rejoin": "Dan"})
+    visit(token=ann).post(f"{path}/people", removal)
+
+    assert "This personal link no longer works." in Client().post(f"{path}/key", {"key": DAN}).text
+
+
+def test_logged_in_user_gets_no_personal_link_by_declining(
+    poll: str, ann: str, bob: str, api_request: APIRequest
+) -> None:
+    browser, path = visit(STRANGER, token=bob), f"/event/{poll}"
+    browser.post(path, {"week": BOB, "timezone": "UTC"})
+    api_request("PUT", f"/events/{poll}/slot", ann, SLOT)
+
+    page = browser.post(f"{path}/people", {"remove": "Bob", "sure": "remove"}, follow=True)
+
+    assert "You declined this meeting." in page.text
+    assert STRANGER not in page.text
 
 
 @pytest.mark.parametrize(("action", "field"), [("change", "delete"), ("slot", "drop")])
