@@ -14,8 +14,8 @@ from rest_framework.settings import api_settings
 
 from common.api.authentication import AUTH_HEADER, AUTH_SCHEME
 from common.api.forms import AnyField
-from common.api.parsers import METHODS_WITH_BODY, FormParser, get_body
-from common.api.raw_body import get_body_length
+from common.api.parsers import FormParser, get_body
+from common.api.raw_body import METHODS_WITH_BODY, get_body_length
 
 if TYPE_CHECKING:
     from common.api.views import ServiceView

@@ -6,15 +6,16 @@ from dataclasses import dataclass
 from http import HTTPStatus
 from typing import TYPE_CHECKING, Any
 
+from django.http import RawPostDataException
 from django.utils.functional import cached_property
 from rest_framework.exceptions import APIException
 from rest_framework.request import Request, override_method
 from rest_framework.response import Response
 
 from common.api.curl import build_example_command
-from common.api.exceptions import InvalidRequest
+from common.api.exceptions import InvalidRequest, WrappedAPIError
 from common.api.forms import build_editable_body, parse_form
-from common.api.parsers import METHODS_WITH_BODY
+from common.api.raw_body import METHODS_WITH_BODY
 
 if TYPE_CHECKING:
     from common.api.views import ServiceView
@@ -94,7 +95,9 @@ class Offers:
             if self._is_unavailable and method != self._request.method:  # the submitted form stays, to keep its input
                 continue
             with self._override_method(method) as request, suppress(APIException):
-                self._view.check_permissions(request)
+                # A permission may read the body. If that is unreadable, the caller can still send another one.
+                with suppress(WrappedAPIError, RawPostDataException):
+                    self._view.check_permissions(request)
                 errors[method] = None if self._is_unavailable else self._find_error(request)
         return errors
 

@@ -17,13 +17,12 @@ from common.api.authentication import is_same_origin
 from common.api.exceptions import BodyTooLarge, InvalidRequest, WrappedAPIError
 from common.api.forms import parse_form
 from common.api.limits import MAX_BODY_BYTES, MAX_ECHOED_BYTES, MAX_NAME_LENGTH
-from common.api.raw_body import get_body_length
+from common.api.raw_body import METHODS_WITH_BODY, get_body_length
 
 if TYPE_CHECKING:  # REST framework imports the parsers while it defines the base class of views
     from common.api.views import ServiceView
 
 MAX_DEPTH = 32
-METHODS_WITH_BODY = ("POST", "PUT", "PATCH")
 FORM_LIMIT_ERRORS = (RequestDataTooBig, TooManyFieldsSent, TooManyFilesSent)
 
 

@@ -28,8 +28,8 @@ from common.api.forms import (
 )
 from common.api.limits import MAX_ECHOED_BYTES
 from common.api.offers import Offers
-from common.api.parsers import METHODS_WITH_BODY, FormParser, get_body
-from common.api.raw_body import get_body_length
+from common.api.parsers import FormParser, get_body
+from common.api.raw_body import METHODS_WITH_BODY, get_body_length
 
 if TYPE_CHECKING:  # REST framework imports the renderers while it defines the base class of views
     from rest_framework.views import APIView

@@ -118,6 +118,25 @@ def get_session_cookie(page: Page) -> Any:
     )
 
 
+def test_raw_data_of_a_query_can_be_corrected(system: System, token: str, open_page: OpenPage) -> None:
+    text = f'{{"attendees": ["{ANN}"],}}'
+    page = open_page(f"{system.users}/week")
+    log_in(page, token)
+    page.wait_for_url(f"{system.users}/week/{ANN}")
+    page.goto(f"{system.suggestions}/suggestions")
+    form = page.locator("#post-generic-content-form")
+    form.get_by_label("Content:").fill(text)
+    form.get_by_role("button", name="POST").click()
+    expect(page.locator(".response-info")).to_contain_text("Invalid JSON")
+    expect(form.get_by_label("Content:")).to_have_value(text)
+    page.wait_for_load_state()
+
+    form.get_by_label("Content:").fill(text.replace(",}", "}"))
+    form.get_by_role("button", name="POST").click()
+
+    expect(page.get_by_text("HTTP 200 OK")).to_be_visible()
+
+
 def test_one_session_works_for_all_services_until_logout(system: System, token: str, open_page: OpenPage) -> None:
     page = open_page(f"{system.users}/week")
     assert page.url == f"{system.users}/login?next=%2Fweek"
