@@ -1,5 +1,6 @@
 """What the organizer, a participant and a stranger can each see and change on the pages."""
 
+import re
 from dataclasses import replace
 from typing import Any
 from zoneinfo import ZoneInfo
@@ -16,7 +17,7 @@ from user_service.access.models import ADMINISTRATOR, Scope
 from user_service.contrib.calendars.models import Calendar, CalendarKind, CalendarState, MissingCalendar
 from user_service.contrib.events import store
 from user_service.contrib.events.exceptions import KeyRequired, NameTaken, OrganizerCannotDecline, UnknownParticipant
-from user_service.contrib.events.models import CanceledMeeting, ResponseInput
+from user_service.contrib.events.models import CanceledMeeting, ResponseInput, changes
 from user_service.contrib.events.permissions import REQUESTS_PER_MINUTE, Credentials, RateLimit
 from user_service.contrib.events.services import participants
 from user_service.contrib.events.services.events import renew_organizer_key
@@ -133,13 +134,43 @@ def test_guest_undoes_a_decline_with_their_personal_link(poll: str, ann: str, ap
     assert set(store.get(poll).participants) == {"cleo", "dan"}
 
 
-@pytest.mark.parametrize("had_declined", [False, True])
+@pytest.mark.parametrize("login", ["organizer", "attending", "declined"])
+def test_personal_link_undoes_its_own_decline_whoever_is_logged_in(
+    poll: str, ann: str, bob: str, api_request: APIRequest, login: str
+) -> None:
+    path, browser = f"/event/{poll}", visit(token=ann if login == "organizer" else bob)
+    visit(STRANGER, token=bob).post(path, {"week": BOB, "timezone": "UTC"})
+    api_request("PUT", f"/events/{poll}/slot", ann, SLOT)
+    if login == "declined":
+        browser.post(f"{path}/people", {"remove": "Bob", "sure": "remove"})
+    visit(DAN).post(f"{path}/people", {"remove": "Dan", "sure": "remove"})
+
+    page = browser.post(f"{path}/key", {"key": DAN}, follow=True)
+    [action] = re.findall(r'action="([^"]+)">\s*<input[^>]+><button[^>]+name="rejoin" value="Dan"', page.text)
+    browser.post(action, {"rejoin": "Dan", "as": page.context["tab_name"]})
+
+    assert list(store.get(poll).declined_participants) == (["bob"] if login == "declined" else [])
+
+
+def test_link_of_the_organizer_keeps_their_login_if_its_key_has_declined(
+    poll: str, ann: str, api_request: APIRequest
+) -> None:
+    key = renew_organizer_key(poll)
+    participants.save_edited_response(poll, "Eve", ResponseInput(), Credentials(key))
+    api_request("PUT", f"/events/{poll}/slot", ann, SLOT)
+    declined = store.update(poll, lambda old: changes.withdraw(old, old.participants["eve"]))
+    assert Credentials(key).get_own_declined_participant(declined)
+
+    assert visit(token=ann).post(f"/event/{poll}/key", {"key": key}, follow=True).context["is_organizer"]
+
+
+@pytest.mark.parametrize("had_rejoined", [False, True])
 def test_personal_link_of_a_removed_guest_is_invalid(
-    poll: str, ann: str, api_request: APIRequest, had_declined: bool
+    poll: str, ann: str, api_request: APIRequest, had_rejoined: bool
 ) -> None:
     path, removal = f"/event/{poll}", {"remove": "Dan", "sure": "remove"}
     api_request("PUT", f"/events/{poll}/slot", ann, SLOT)
-    if had_declined:
+    if had_rejoined:
         visit(DAN).post(f"{path}/people", removal)
         visit(DAN).post(f"{path}/people", {"rejoin": "Dan"})
     visit(token=ann).post(f"{path}/people", removal)
