@@ -181,7 +181,7 @@ def parse_rrule(
 
 
 def _find_stray_part(frequency: int, parts: dict[str, str]) -> str | None:
-    """Return a part that RFC 5545 forbids and Apple Calendar ignores. Other forbidden parts do limit the dates."""
+    """Return a part that RFC 5545 forbids and Apple reportedly ignores. Other forbidden parts limit the dates."""
     if frequency == rrule.MONTHLY and "BYYEARDAY" in parts and "BYMONTHDAY" in parts:
         return "BYYEARDAY"
     if frequency == rrule.WEEKLY and "BYMONTHDAY" in parts and "BYDAY" not in parts:
