@@ -129,6 +129,7 @@ def test_guest_undoes_a_decline_with_their_personal_link(poll: str, ann: str, ap
 
     assert "You declined this meeting." in page.text
     assert f"{path}#{DAN}" in page.text
+    assert page.redirect_chain == [(f"{path}?switched", 302)]
     assert "<bdi>Dan</bdi>" not in visit(CLEO).get(path).text
     press(other_device, f"{path}/people", page, "I can come after all")
     assert set(store.get(poll).participants) == {"cleo", "dan"}
