@@ -80,12 +80,17 @@ def _parse_components(
     events_by_uid: dict[str, list[VEvent]] = defaultdict(list)
     periods: list[Interval] = []
     failures = 0
+    master_uids = {child.text("UID") for child in calendar.components if "RECURRENCE-ID" not in child.properties}
     for component in calendar.components:
         previous_error_count = resolver.error_count
         try:
             if component.name == "VEVENT":
                 event = parse_vevent(component, resolver, tentative_is_busy=tentative_is_busy)
-                events_by_uid[component.text("UID")].append(event)
+                uid = component.text("UID")
+                events_by_uid[uid].append(event)
+                # This is one changed date, or a series that was copied from one. Only its first date counts as busy.
+                if "RRULE" in component.properties and uid not in master_uids and not event.is_free:
+                    resolver.error_count += 1
             elif component.name == "VFREEBUSY":
                 parsed = parse_vfreebusy(component, resolver, tentative_is_busy=tentative_is_busy)
                 periods += [to_interval(start, duration, resolver.user_tz) for start, duration in parsed]

@@ -9,6 +9,7 @@ from typing import NamedTuple
 from urllib.parse import unquote
 
 import idna
+import orjson
 
 from common.domain.timezones import from_epoch_minutes
 from user_service.contrib.calendars.sandbox.exceptions import SIZE_REMEDY
@@ -18,6 +19,8 @@ from user_service.ical import tzid
 from user_service.ical.components import CalendarError, Component, Property, parse_lines
 
 MAX_EVENTS = 60_000
+# How many ended series are kept. If a file gives all its events one UID, more could use up the sandbox's CPU time.
+MAX_ENDED_SERIES = 5_000
 
 _OUTLOOK_BUSY_STATUS = "X-MICROSOFT-CDO-BUSYSTATUS"
 
@@ -113,8 +116,9 @@ def extract_calendars(
     """Parse a file, and reduce its calendars to what the busy times from the minute `start` on depend on.
 
     `emails` are the owner's. In the result, a free event has TRANSP and STATUS, a tentative one has only STATUS, and a
-    busy one has neither. Time zones have IANA names, and UIDs are numbers. Past events are dropped, and so are free
-    ones that override nothing. Serializing the result and parsing it again yields the same busy times.
+    busy one has neither. Time zones have IANA names, and UIDs are numbers. Past events are dropped unless a series
+    depends on them, and so are free ones that override nothing. Serializing the result and parsing it again yields the
+    same busy times.
 
     `uid_numbers` receives the number of each UID. Files that share it have the same number for the same UID.
 
@@ -132,6 +136,7 @@ def extract_calendars(
         raise CalendarError("It has no line BEGIN:VCALENDAR.")
     if orphans := [component for component in top_level if component.name in ("VEVENT", "VFREEBUSY")]:
         calendars.append(Component("VCALENDAR", components=orphans))
+        reducer.restore_series_parts(calendars[-1])
     for calendar in calendars:
         if calendar.text("METHOD").upper() == "CANCEL":  # regardless of STATUS (RFC 5546, section 3.2.5)
             for component in calendar.components:
@@ -183,31 +188,64 @@ def _get_spellings(email: str) -> set[str]:
 
 
 class _EventReducer:
-    """Reduces each event as soon as it is parsed, so that large calendars need little memory."""
+    """Reduces each event as soon as it is parsed, so that large calendars need little memory.
+
+    A past part of a series can supersede another event with its UID, or be moved by one. That event may come later in
+    the file, so such parts are set aside until their calendar ends.
+    """
 
     def __init__(
         self, owner_emails: set[str], today: date, uid_numbers: dict[str, int], *, transparent_is_busy: bool
     ) -> None:
         self._transparent_is_busy = transparent_is_busy
         self._owner_emails = owner_emails
-        self._past_cutoff = f"{today - _PAST_MARGIN:%Y%m%d}"
+        self._past_cutoff_date = today - _PAST_MARGIN
+        self._past_cutoff = f"{self._past_cutoff_date:%Y%m%d}"
         self._override_cutoff = f"{today - _MAX_OVERRIDDEN_DURATION:%Y%m%d}"
         self._uid_numbers = uid_numbers
         self._event_count = 0
+        self._ended_series_count = 0
+        # The UID and the properties of each. As JSON, these need a fraction of the memory.
+        self._past_series_parts: list[tuple[str, str]] = []
 
     def accept(self, component: Component) -> bool:
         """Return whether to keep a component, because it can affect busy times. A kept event is reduced in place.
 
-        Raise CalendarError if there are more than MAX_EVENTS.
+        Raise CalendarError if there are more than MAX_EVENTS that are not over.
         """
+        if component.name == "VCALENDAR":
+            self.restore_series_parts(component)
         if component.name != "VEVENT":
             return component.name in _ALLOWLISTS
         if self._is_past(component):
+            if self._is_series_part(component):
+                packed = orjson.dumps(component.properties, default=tuple).decode()
+                self._past_series_parts.append((component.text("UID"), packed))
             return False
         self._event_count += 1
         if self._event_count > MAX_EVENTS:
             raise CalendarError(f"It has more than {MAX_EVENTS:,} events that are not over. {SIZE_REMEDY}")
+        self._reduce(component)
+        return True
 
+    def restore_series_parts(self, calendar: Component) -> None:
+        """Add what was set aside to a calendar, if that has a kept event with the same UID. Forget the rest."""
+        kept_numbers = {int(child.text("UID")) for child in calendar.components if child.name == "VEVENT"}
+        for uid, packed in self._past_series_parts:
+            if self._uid_numbers.get(uid) not in kept_numbers:
+                continue
+            properties = {name: list(map(Property._make, props)) for name, props in orjson.loads(packed).items()}
+            if "RECURRENCE-ID" not in properties:
+                self._ended_series_count += 1
+                if self._ended_series_count > MAX_ENDED_SERIES:
+                    calendar.components.append(Component("VEVENT"))  # the rest counts as one unread event
+                    break
+            vevent = Component("VEVENT", properties)
+            self._reduce(vevent)
+            calendar.components.append(vevent)
+        self._past_series_parts.clear()
+
+    def _reduce(self, component: Component) -> None:
         status = _busy_status(component, self._owner_emails, transparent_is_busy=self._transparent_is_busy)
         _record_status(component, status)
         # A UID may contain a name, and most contain a domain. An event without a UID gets a unique one.
@@ -215,26 +253,35 @@ class _EventReducer:
         uid_number = self._uid_numbers.setdefault(uid, len(self._uid_numbers))
         component.properties["UID"] = [Property({}, str(uid_number))]
         _reduce_component(component)
-        return True
+
+    def _is_series_part(self, vevent: Component) -> bool:
+        """Return whether an event is a series, or overrides an occurrence that may last until today."""
+        if "RECURRENCE-ID" in vevent.properties:
+            return vevent.text("RECURRENCE-ID")[:8] >= self._override_cutoff
+        return "RRULE" in vevent.properties
 
     def _is_past(self, vevent: Component) -> bool:
-        """Return whether an event, including its series, has certainly ended. Dates are compared as strings."""
+        """Return whether an event, including its last occurrence, has certainly ended."""
         properties = vevent.properties
         if "RDATE" in properties:
             return False
         if "DURATION" in properties and not _DURATION_UP_TO_A_DAY.fullmatch(vevent.text("DURATION")):
             return False
-        if "RECURRENCE-ID" in properties:
-            recurrence_id = properties["RECURRENCE-ID"][0]
-            if "RANGE" in recurrence_id.params or recurrence_id.value[:8] >= self._override_cutoff:
-                return False
-        dates = [vevent.text("DTSTART"), vevent.text("DTEND") or vevent.text("DTSTART")]
+        if "RECURRENCE-ID" in properties and "RANGE" in properties["RECURRENCE-ID"][0].params:
+            return False
+        start = vevent.text("DTSTART")
+        end = vevent.text("DTEND") or start
         for rule in properties.get("RRULE", []):
             until = _UNTIL_DATE.search(rule.value)
-            if not until:
+            if not until or until[1] >= self._past_cutoff:
                 return False
-            dates.append(until[1])
-        return all(_DATE_PREFIX.match(value) and value[:8] < self._past_cutoff for value in dates)
+            try:
+                length = date.fromisoformat(end[:8]) - date.fromisoformat(start[:8])
+                if self._past_cutoff_date - date.fromisoformat(until[1]) <= length:  # UNTIL limits the last start
+                    return False
+            except ValueError:  # an impossible date, such as 31 September, is only compared as a string
+                continue
+        return all(_DATE_PREFIX.match(value) and value[:8] < self._past_cutoff for value in (start, end))
 
 
 def _busy_status(vevent: Component, owner_emails: set[str], *, transparent_is_busy: bool) -> _BusyStatus:
