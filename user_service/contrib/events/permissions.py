@@ -97,20 +97,27 @@ class Credentials:
         is_visitor = was_booked_by_other and participant.email in (self.visitor_email, self.notification_email)
         return (is_caller or is_visitor) and owns_email(participant)
 
-    def get_own_participant(self, aggregate: EventAggregate) -> Participant | None:
-        """Return the visitor's participant. The key has priority: a personal link works whoever is logged in."""
-        participants = aggregate.participants.values()
+    def get_visitor(self, aggregate: EventAggregate) -> Participant | None:
+        """Return the visitor's participant, even if they have declined the meeting.
+
+        The key has priority: a personal link works whoever is logged in.
+        """
+        event, declined = aggregate.event, list(aggregate.declined_participants.values())
+        if self.is_organizer(event):  # an API client may have added someone with the organizer's key
+            declined = [other for other in declined if not event.is_organized_by(other)]
+        participants = [*aggregate.participants.values(), *declined]
         for participant in participants:
             if self._matches_key(participant.key_digest):
                 return participant
         own = next(filter(self.is_participant, participants), None)
-        if own is None and self.is_organizer(aggregate.event):  # they may have responded with their key elsewhere
-            return next(filter(aggregate.event.is_organized_by, participants), None)
+        if own is None and self.is_organizer(event):  # they may have responded with their key elsewhere
+            return next(filter(event.is_organized_by, participants), None)
         return own
 
-    def get_own_declined_participant(self, aggregate: EventAggregate) -> Participant | None:
-        """Return the visitor's participant if they have declined the meeting."""
-        return next(filter(self.is_participant, aggregate.declined_participants.values()), None)
+    def get_own_participant(self, aggregate: EventAggregate) -> Participant | None:
+        """Return the visitor's participant, unless they have declined the meeting."""
+        visitor = self.get_visitor(aggregate)
+        return visitor if visitor in aggregate.participants.values() else None
 
     def check_organizer(self, event: Event) -> None:
         """Raise KeyRequired or PermissionDenied unless these are the organizer's credentials."""

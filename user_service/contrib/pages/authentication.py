@@ -12,7 +12,7 @@ from user_service.access.models import ADMINISTRATOR, Caller
 from user_service.contrib.events import store as event_store
 from user_service.contrib.events.authentication import get_client_address
 from user_service.contrib.events.identifiers import KEY_LENGTH, normalize_name
-from user_service.contrib.events.models import EventAggregate, Participant
+from user_service.contrib.events.models import EventAggregate
 from user_service.contrib.events.permissions import Credentials
 from user_service.contrib.pages import cookies
 
@@ -63,10 +63,10 @@ def get_sent_tab_name(request: HttpRequest) -> str | None:
 
 def get_tab_name(aggregate: EventAggregate, credentials: Credentials) -> str | None:
     """Return the name by which a tab asks for these credentials again, or None if they identify nobody."""
-    event, participant = aggregate.event, _get_visitor(aggregate, credentials)
+    event, participant = aggregate.event, credentials.get_visitor(aggregate)
     if not credentials.is_organizer(event):
         return participant.name if participant else None
-    logged_in_participant = _get_visitor(aggregate, replace(credentials, key=None))
+    logged_in_participant = replace(credentials, key=None).get_visitor(aggregate)
     if participant is None or participant is logged_in_participant or event.is_organized_by(participant):
         return ORGANIZER_NAME
     return participant.name  # a guest has responded in the browser of a logged-in organizer
@@ -105,7 +105,7 @@ def find_credentials(request: HttpRequest, aggregate: EventAggregate, name: str)
         if name == ORGANIZER_NAME:
             if get_tab_name(aggregate, credentials) == ORGANIZER_NAME:
                 return credentials
-        elif participant := _get_visitor(aggregate, credentials):
+        elif participant := credentials.get_visitor(aggregate):
             if normalize_name(participant.name) == normalized_name:
                 return credentials
             if participant.former_name == aggregate.resolve_name(name):
@@ -117,10 +117,6 @@ def _get_all_credentials(request: HttpRequest) -> list[Credentials]:
     """Return the login with each of the browser's keys, the active one first, and then with none."""
     active = _get_active_credentials(request)
     return [active, *(replace(active, key=key) for key in [*cookies.get_other_keys(request), None])]
-
-
-def _get_visitor(aggregate: EventAggregate, credentials: Credentials) -> Participant | None:
-    return credentials.get_own_participant(aggregate) or credentials.get_own_declined_participant(aggregate)
 
 
 def get_identities(request: HttpRequest, aggregate: EventAggregate) -> dict[str, str | None]:
@@ -141,4 +137,4 @@ def get_identities(request: HttpRequest, aggregate: EventAggregate) -> dict[str,
 def is_valid_key(aggregate: EventAggregate, key: str | None) -> bool:
     """Return whether the key belongs to the organizer or to a participant, even one who has declined."""
     credentials = Credentials(key=key)
-    return credentials.is_organizer(aggregate.event) or _get_visitor(aggregate, credentials) is not None
+    return credentials.is_organizer(aggregate.event) or credentials.get_visitor(aggregate) is not None

@@ -153,16 +153,21 @@ def test_personal_link_undoes_its_own_decline_whoever_is_logged_in(
     assert list(store.get(poll).declined_participants) == (["bob"] if login == "declined" else [])
 
 
-def test_link_of_the_organizer_keeps_their_login_if_its_key_has_declined(
+def test_organizer_is_not_taken_for_someone_who_has_declined_with_their_key(
     poll: str, ann: str, api_request: APIRequest
 ) -> None:
     key = renew_organizer_key(poll)
     participants.save_edited_response(poll, "Eve", ResponseInput(), Credentials(key))
     api_request("PUT", f"/events/{poll}/slot", ann, SLOT)
     declined = store.update(poll, lambda old: changes.withdraw(old, old.participants["eve"]))
-    assert Credentials(key).get_own_declined_participant(declined)
+    assert declined.event.has_organizer_key(declined.declined_participants["eve"])
 
-    assert visit(token=ann).post(f"/event/{poll}/key", {"key": key}, follow=True).context["is_organizer"]
+    for browser in (visit(token=ann), visit()):
+        page = browser.post(f"/event/{poll}/key", {"key": key}, follow=True)
+
+        assert "Choose another time" in page.text
+        assert "You declined" not in page.text
+        assert "Not Eve?" not in page.text
 
 
 @pytest.mark.parametrize("had_rejoined", [False, True])

@@ -151,10 +151,6 @@ class SwitchParticipantView(EventPageView):
         key: str | None
         if "key" in request.POST:
             key = _validate_personal_link(aggregate, request.POST["key"])
-            link = Credentials(key=key)
-            has_declined = link.get_own_declined_participant(aggregate) and not link.is_organizer(aggregate.event)
-            if has_declined and caller and caller.email:
-                url += "&new"  # ignore the login, which has priority over the key of someone who has declined
         else:
             keys_by_name = authentication.get_identities(request, aggregate)
             name = request.POST.get("person")
