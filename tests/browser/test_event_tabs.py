@@ -139,6 +139,22 @@ def test_tab_declines_and_rejoins_for_its_participant(ben: Page, event: Event) -
     expect_visitor(ben, "Ben")
 
 
+def test_tab_switches_between_participants_after_scheduling(ben: Page, event: Event) -> None:
+    event.schedule("09:00", "10:00")
+    ben.reload()
+    expect_visitor(ben, "Ben")
+
+    ben.get_by_role("button", name="I’m Cleo").click()
+    expect_visitor(ben, "Cleo")
+    ben.get_by_role("button", name="Decline").click()
+    expect(ben.get_by_text("You can undo this later.")).to_be_visible()
+    ben.get_by_role("button", name="Decline").click()
+    ben.get_by_role("button", name="I’m Ben").click()
+
+    expect_visitor(ben, "Ben")
+    assert event.participant_names == ["Ben"]
+
+
 def test_personal_link_of_a_tab_undoes_its_decline_elsewhere(ben: Page, event: Event, open_page: OpenPage) -> None:
     event.schedule("09:00", "10:00")
     ben.reload()

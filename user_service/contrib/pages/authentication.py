@@ -127,7 +127,7 @@ def get_identities(request: HttpRequest, aggregate: EventAggregate) -> dict[str,
     keys_by_name: dict[str, str | None] = {}
     login = Credentials(caller=_get_active_credentials(request).caller)
     for credentials in [*(Credentials(key=key) for key in cookies.get_all_keys(request)), login]:
-        if participant := credentials.get_own_participant(aggregate):
+        if participant := credentials.get_visitor(aggregate):
             keys_by_name.setdefault(participant.name, credentials.key)
         elif credentials.is_organizer(aggregate.event):
             keys_by_name.setdefault(ORGANIZER_NAME, credentials.key)

@@ -1,0 +1,91 @@
+"""People who share a browser can switch between them in every state of a poll."""
+
+import pytest
+
+from tests.support.access import ANN, BOB
+from tests.support.page_polls import (
+    AFTER_DEADLINE,
+    AFTER_MEETING,
+    BEN,
+    CLEO,
+    DEADLINE,
+    Poll,
+    open_browser,
+    press,
+    read_text,
+)
+
+STATES = ("open", "past the deadline", "scheduled", "a series", "reopened", "all declined", "over")
+
+
+@pytest.fixture
+def poll(request, api_request, ann, time_machine):
+    state = getattr(request, "param", "open")
+    if state == "a series":
+        poll = Poll(api_request, ann, weekdays=["monday"])
+        poll.schedule(repeat="weekly", until="2030-01-21")
+        return poll
+    poll = Poll(api_request, ann, closes_at=DEADLINE)
+    if state not in ("open", "past the deadline"):
+        poll.schedule()
+    match state:
+        case "past the deadline":
+            time_machine.move_to(AFTER_DEADLINE)
+        case "reopened":
+            poll.call("DELETE", "/slot")
+        case "all declined":
+            poll.decline("Ben", BEN)
+            poll.decline("Cleo", CLEO)
+        case "over":
+            time_machine.move_to(AFTER_MEETING)
+    return poll
+
+
+@pytest.mark.parametrize("access", ["open", "token", "login"])
+@pytest.mark.parametrize("poll", STATES, indirect=True)
+def test_browser_switches_there_and_back(poll, access, settings, create_token):
+    settings.IS_OPEN = access == "open"
+    if access == "login":
+        browser = open_browser(CLEO, BEN, token=create_token(ANN))
+    else:
+        browser = open_browser(CLEO, BEN, poll.key)
+
+    ben = press(browser, browser.get(poll.path), "I’m Ben")
+    ann = press(browser, ben, "I’m the organizer")
+    cleo = press(browser, ann, "I’m Cleo")
+
+    assert "Not Ben?" in read_text(ben)
+    assert "Edit poll" in read_text(ann)
+    assert "I’m the organizer" not in read_text(ann)
+    assert "Not Cleo?" in read_text(cleo)
+    assert "I’m Cleo" not in read_text(cleo)
+    assert ("Edit poll" in read_text(cleo)) == (access == "login")
+
+
+@pytest.mark.parametrize("poll", ["past the deadline", "scheduled", "all declined", "over"], indirect=True)
+def test_browser_of_one_person_offers_no_switch(poll):
+    for key in (BEN, poll.key, ""):
+        text = read_text(open_browser(key).get(poll.path))
+
+        assert "I’m" not in text
+        assert "Not Ben?" not in text
+
+
+def test_declined_user_is_offered_by_their_login_but_a_removed_guest_is_not(poll, bob):
+    poll.call("PUT", "/people/Bob", {"email": BOB}, key=bob)
+    poll.schedule()
+    poll.decline("Bob", bob)
+    poll.call("DELETE", "/people/Ben")
+    browser = open_browser(CLEO, BEN, token=bob)
+
+    page = browser.get(poll.path)
+
+    assert "Ben" not in read_text(page)
+    assert "You declined this meeting." in read_text(press(browser, page, "I’m Bob"))
+
+
+@pytest.mark.parametrize("poll", ["all declined"], indirect=True)
+def test_name_alone_does_not_switch_to_a_declined_guest(poll):
+    page = open_browser(CLEO).post(f"{poll.path}/key", {"person": "Ben"}, follow=True)
+
+    assert "Ben" not in read_text(page)
