@@ -5,6 +5,7 @@ from zoneinfo import ZoneInfo
 
 from django.http import HttpRequest, HttpResponse, HttpResponseRedirect
 from django.shortcuts import render
+from django.utils import timezone
 from django.utils.translation import gettext
 
 from common.api.exceptions import InvalidRequest
@@ -14,11 +15,15 @@ from user_service.contrib.events import store as event_store
 from user_service.contrib.events.exceptions import OrganizerCannotDecline
 from user_service.contrib.events.identifiers import generate_key
 from user_service.contrib.events.links import build_event_url
-from user_service.contrib.events.models import Event, EventAggregate
+from user_service.contrib.events.models import Event, EventAggregate, Participant
 from user_service.contrib.events.permissions import Credentials
 from user_service.contrib.events.services.attendance import set_absence, undo_decline
 from user_service.contrib.events.services.events import update_event
-from user_service.contrib.events.services.participants import remove_participant, renew_participant_key
+from user_service.contrib.events.services.participants import (
+    is_removal_a_decline,
+    remove_participant,
+    renew_participant_key,
+)
 from user_service.contrib.events.services.schedule import skip_date
 from user_service.contrib.events.upgrades.detached_dates import format_detached_warning
 from user_service.contrib.pages import authentication
@@ -56,8 +61,7 @@ class ManageParticipantsView(ConfirmView):
         if not credentials.is_participant(participant):
             require_organizer(self.request, event)
         if not self.is_confirmed("remove"):
-            is_visitor = participant is credentials.get_own_participant(aggregate)
-            confirmation = _build_removal_confirmation(event, name, self.get_timezone(event).key, is_visitor=is_visitor)
+            confirmation = _build_removal_confirmation(aggregate, participant, credentials, self.get_timezone(event))
             return self.render_confirmation(confirmation)
 
         remove_participant(event.id, name, credentials)
@@ -82,12 +86,15 @@ class ManageParticipantsView(ConfirmView):
         return render(self.request, "user_service/event_renewed_link.html", context)
 
 
-def _build_removal_confirmation(event: Event, name: str, timezone_name: str, *, is_visitor: bool) -> Confirmation:
-    if is_visitor and event.slot:
+def _build_removal_confirmation(
+    aggregate: EventAggregate, participant: Participant, credentials: Credentials, tz: ZoneInfo
+) -> Confirmation:
+    event, name = aggregate.event, participant.name
+    if is_removal_a_decline(event, credentials, timezone.now()):
         title = gettext("Decline this meeting?")
         confirm_label = gettext("Decline series") if event.series else gettext("Decline")
-        text = gettext("The organizer will see that you can’t come. You can undo this later.")
-    elif is_visitor:
+        text = gettext("The organizer will see that %(name)s can’t come. You can undo this later.") % {"name": name}
+    elif participant is credentials.get_own_participant(aggregate):
         title = confirm_label = gettext("Remove my answer")
         text = gettext("Your answer is deleted, and can’t be brought back.")
     else:
@@ -95,7 +102,7 @@ def _build_removal_confirmation(event: Event, name: str, timezone_name: str, *, 
         confirm_label = gettext("Remove %(name)s") % {"name": name}
         if event.is_booking:
             text = gettext("%(name)s is free again then.") % {"name": name}
-            text = f"{text} {format_detached_warning(event, timezone_name)}".strip()
+            text = f"{text} {format_detached_warning(event, tz.key)}".strip()
         else:
             text = gettext("The answer of %(name)s is deleted, and can’t be brought back.") % {"name": name}
     return Confirmation(
