@@ -28,6 +28,7 @@ from user_service.contrib.events.services.schedule import skip_date
 from user_service.contrib.events.upgrades.detached_dates import format_detached_warning
 from user_service.contrib.pages import authentication
 from user_service.contrib.pages.forms.schedule import parse_series_date
+from user_service.contrib.pages.grid import has_time_to_respond
 from user_service.contrib.pages.key_policy import activate_key
 from user_service.contrib.pages.paths import event_path, series_date_path
 from user_service.contrib.pages.permissions import require_organizer
@@ -157,7 +158,7 @@ class SwitchParticipantView(EventPageView):
         url = f"{event_path(event_id)}?switched"  # tells the tab to leave its participant
         key: str | None
         if "key" in request.POST:
-            key = _validate_personal_link(aggregate, request.POST["key"])
+            key = _validate_personal_link(aggregate, request.POST["key"], self.get_timezone(aggregate.event))
         else:
             keys_by_name = authentication.get_identities(request, aggregate)
             name = request.POST.get("person")
@@ -173,7 +174,7 @@ class SwitchParticipantView(EventPageView):
         return response
 
 
-def _validate_personal_link(aggregate: EventAggregate, link: str) -> str:
+def _validate_personal_link(aggregate: EventAggregate, link: str, tz: ZoneInfo) -> str:
     """Return the key in the link. Raises InvalidRequest if it has none that is valid for the event."""
     key = authentication.parse_personal_link(link)
     if not key and aggregate.event.id in link.lower():
@@ -183,8 +184,8 @@ def _validate_personal_link(aggregate: EventAggregate, link: str) -> str:
         )
         raise InvalidRequest(message)
     if not authentication.is_valid_key(aggregate, key):
-        message = gettext(
-            "This personal link no longer works. Ask the organizer for a new one, or answer under another name."
-        )
-        raise InvalidRequest(message)
+        advice = gettext("Contact the organizer.")
+        if not aggregate.event.slot and has_time_to_respond(aggregate.event.as_poll, tz, timezone.now()):
+            advice = gettext("If the poll lists your name, ask the organizer for a new link. Otherwise, answer again.")
+        raise InvalidRequest(" ".join([gettext("This personal link no longer works."), advice]))
     return key

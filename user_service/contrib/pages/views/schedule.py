@@ -28,9 +28,14 @@ from user_service.contrib.events.services.schedule import (
 )
 from user_service.contrib.events.services.validation import check_within_hours
 from user_service.contrib.pages.authentication import get_credentials
-from user_service.contrib.pages.context.schedule import format_conflicts, format_dropped_meetings
+from user_service.contrib.pages.context.schedule import (
+    format_conflicts,
+    format_declined_warning,
+    format_dropped_meetings,
+)
 from user_service.contrib.pages.context.schedule_fields import get_typed_fields
 from user_service.contrib.pages.forms.schedule import parse_schedule_form, parse_series_date
+from user_service.contrib.pages.grid import has_time_to_respond
 from user_service.contrib.pages.local_times import get_page_timezone
 from user_service.contrib.pages.paths import event_path, series_date_path
 from user_service.contrib.pages.permissions import require_organizer
@@ -85,7 +90,7 @@ class ScheduleView(ConfirmView):
         # The confirmation is identified by the schedule that it replaces, so it becomes invalid if that changes.
         current_schedule = format_meetings_value(event.occurrences, event.meetings)
         if current_schedule and not self.is_confirmed(current_schedule):
-            return self.render_confirmation(self._build_reschedule_confirmation(event, new_event, current_schedule))
+            return self.render_confirmation(self._build_reschedule_confirmation(aggregate, new_event, current_schedule))
 
         if if_free is None or self.is_confirmed(_SCHEDULE_ANYWAY):
             return self._schedule(new_event, if_free=None)
@@ -166,16 +171,22 @@ class ScheduleView(ConfirmView):
             self._get_form_url(), gettext("Not everyone can come then"), format_truncated_list(lines), alternative
         )
 
-    def _build_reschedule_confirmation(self, event: Event, new_event: Event, action: str) -> Confirmation:
+    def _build_reschedule_confirmation(self, aggregate: EventAggregate, new_event: Event, action: str) -> Confirmation:
+        event, tz = aggregate.event, self.get_timezone(aggregate.event)
         if new_event.slot:
             title, confirm_label = gettext("Reschedule this meeting?"), gettext("Change it")
             text = gettext("You have scheduled %(agreed)s. Change it to %(time)s?")
         else:
             title, confirm_label = gettext("Cancel the scheduled time?"), gettext("Cancel it")
             text = gettext("%(agreed)s will be removed from subscribed calendars, and people can answer again.")
+            if not has_time_to_respond(event.as_poll, tz, timezone.now()):
+                text = gettext(
+                    "%(agreed)s will be removed from subscribed calendars. People can’t answer, because the poll’s "
+                    "deadline or its last day has passed. You can change both under “Edit poll”."
+                )
         text %= {"agreed": self._format_schedule(event), "time": self._format_schedule(new_event)}
         dropped = compute_dropped_meetings(event, new_event)
-        text = " ".join([text, *format_dropped_meetings(dropped, self.get_timezone(event))])
+        text = " ".join([text, *format_dropped_meetings(dropped, tz), *format_declined_warning(aggregate, new_event)])
         return Confirmation(
             action=action,
             title=title,
