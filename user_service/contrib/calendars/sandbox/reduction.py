@@ -19,8 +19,9 @@ from user_service.ical import tzid
 from user_service.ical.components import CalendarError, Component, Property, parse_lines
 
 MAX_EVENTS = 60_000
-# How many ended series are kept. If a file gives all its events one UID, more could use up the sandbox's CPU time.
+# Keeping more ended series could use up the sandbox's CPU time: each is compared with every override of its UID.
 MAX_ENDED_SERIES = 5_000
+MAX_ENDED_SERIES_PER_UID = 100
 
 _OUTLOOK_BUSY_STATUS = "X-MICROSOFT-CDO-BUSYSTATUS"
 
@@ -231,16 +232,17 @@ class _EventReducer:
     def restore_series_parts(self, calendar: Component) -> None:
         """Add what was set aside to a calendar, if that has a kept event with the same UID. Forget the rest."""
         kept_numbers = {int(child.text("UID")) for child in calendar.components if child.name == "VEVENT"}
+        series_counts: Counter[str] = Counter()
         for uid, packed in self._past_series_parts:
             if self._uid_numbers.get(uid) not in kept_numbers:
                 continue
-            properties = {name: list(map(Property._make, props)) for name, props in orjson.loads(packed).items()}
+            properties = orjson.loads(packed)
             if "RECURRENCE-ID" not in properties:
+                if self._ended_series_count == MAX_ENDED_SERIES or series_counts[uid] == MAX_ENDED_SERIES_PER_UID:
+                    continue
                 self._ended_series_count += 1
-                if self._ended_series_count > MAX_ENDED_SERIES:
-                    calendar.components.append(Component("VEVENT"))  # the rest counts as one unread event
-                    break
-            vevent = Component("VEVENT", properties)
+                series_counts[uid] += 1
+            vevent = Component("VEVENT", {name: list(map(Property._make, props)) for name, props in properties.items()})
             self._reduce(vevent)
             calendar.components.append(vevent)
         self._past_series_parts.clear()

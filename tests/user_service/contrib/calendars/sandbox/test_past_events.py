@@ -86,11 +86,21 @@ def test_series_is_dropped_once_all_of_it_is_over(events):
     assert reduced.components == []
 
 
-@pytest.mark.parametrize(("uid", "unread"), [("other", 0), ("reused", 1)])
-def test_file_is_read_however_many_series_have_ended(uid, unread):
-    content = calendar(*[event(ENDED, uid="reused")] * MAX_EVENTS, event(NINE, uid=uid))
+@pytest.mark.parametrize("uid", ["other", "reused"])
+def test_ended_series_neither_reject_a_file_nor_displace_other_events(uid):
+    moved_into_the_past = "RECURRENCE-ID:20261106T090000Z\nDTSTART:20261027T090000Z"
+    others = event(NINE, uid=uid), event(f"{ENDLESS};COUNT=7"), event(moved_into_the_past)
 
-    assert read_busy(content) == ([NINE_IS_BUSY], unread)
+    assert read_busy(calendar(*[event(ENDED, uid="reused")] * MAX_EVENTS, *others)) == ([NINE_IS_BUSY], 0)
+
+
+@pytest.mark.parametrize(("uid_count", "kept_count"), [(1, 100), (60, 5_000)])
+def test_number_of_kept_ended_series_is_limited(uid_count, kept_count):
+    events = [event(lines, uid=str(uid)) for uid in range(uid_count) for lines in [NINE, *[ENDED] * 101]]
+
+    reduced = serialize(*extract_calendars(calendar(*events), [], minute(START)))
+
+    assert reduced.count(b"RRULE") == kept_count
 
 
 def format_time(name, hours, zone):
