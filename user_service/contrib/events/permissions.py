@@ -103,12 +103,14 @@ class Credentials:
         The key has priority: a personal link works whoever is logged in.
         """
         event, declined = aggregate.event, list(aggregate.declined_participants.values())
-        if self.is_organizer(event):  # an API client may have added someone with the organizer's key
-            declined = [other for other in declined if not event.is_organized_by(other)]
+        if self.is_organizer(event):  # only a poll's guest with their own key can have declined in this browser
+            declined = [other for other in declined if event.poll and not event.is_organized_by(other)]
         participants = [*aggregate.participants.values(), *declined]
         for participant in participants:
             if self._matches_key(participant.key_digest):
                 return participant
+        if event.poll and self._matches_key(event.key_digest):  # the organizer, who has not responded
+            return None
         own = next(filter(self.is_participant, participants), None)
         if own is None and self.is_organizer(event):  # they may have responded with their key elsewhere
             return next(filter(event.is_organized_by, participants), None)

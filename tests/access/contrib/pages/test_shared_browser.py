@@ -71,6 +71,21 @@ def test_browser_of_one_person_offers_no_switch(poll):
         assert "Not Ben?" not in text
 
 
+@pytest.mark.parametrize(("has_declined", "button"), [(False, "remove"), (True, "rejoin")])
+def test_organizer_with_a_key_and_a_logged_in_participant_take_turns(poll, bob, has_declined, button):
+    poll.call("PUT", "/people/Bob", {"email": BOB}, key=bob)
+    poll.schedule()
+    if has_declined:
+        poll.decline("Bob", bob)
+    browser = open_browser("", poll.key, token=bob)
+
+    page = press(browser, browser.get(poll.path), "I’m the organizer")
+
+    assert "Choose another time" in read_text(page)
+    assert "You declined" not in read_text(page)
+    assert f'name="{button}" value="Bob"' in press(browser, page, "I’m Bob").text
+
+
 def test_declined_user_is_offered_by_their_login_but_a_removed_guest_is_not(poll, bob):
     poll.call("PUT", "/people/Bob", {"email": BOB}, key=bob)
     poll.schedule()
