@@ -37,5 +37,17 @@ def test_undo_of_a_guest_is_beside_the_controls_of_a_logged_in_organizer(poll, a
 
     assert page.redirect_chain == [(f"{poll.path}?switched", 302)]
     assert "Choose another time" in read_text(page)
+    assert "Ben declined this meeting." in read_text(page)
     press(browser, page, "I can come after all")
     assert "ben" in poll.stored.participants
+
+
+def test_organizer_takes_over_the_tab_of_a_declined_guest_by_reopening(poll, ann):
+    poll.schedule()
+    poll.decline("Ben", BEN)
+    browser = open_browser(BEN, token=ann)
+
+    page = press(browser, browser.post(f"{poll.path}/slot", {"drop": "1", "as": "Ben"}), "Cancel it")
+
+    assert page.redirect_chain == [(f"{poll.path}?as=", 302)]  # otherwise the tab's script asks for Ben again
+    assert "Edit poll" in read_text(page)

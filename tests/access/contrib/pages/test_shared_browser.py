@@ -82,7 +82,7 @@ def test_organizer_with_a_key_and_a_logged_in_participant_take_turns(poll, bob, 
     page = press(browser, browser.get(poll.path), "I’m the organizer")
 
     assert "Choose another time" in read_text(page)
-    assert "You declined" not in read_text(page)
+    assert "declined this meeting" not in read_text(page)
     assert f'name="{button}" value="Bob"' in press(browser, page, "I’m Bob").text
 
 

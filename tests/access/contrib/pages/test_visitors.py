@@ -166,7 +166,7 @@ def test_organizer_is_not_taken_for_someone_who_has_declined_with_their_key(
         page = browser.post(f"/event/{poll}/key", {"key": key}, follow=True)
 
         assert "Choose another time" in page.text
-        assert "You declined" not in page.text
+        assert "declined this meeting" not in page.text
         assert "Not Eve?" not in page.text
 
 
