@@ -35,7 +35,7 @@ def test_confirmation_names_who_will_not_hear_of_the_change(api_request, ann, fo
 
     confirmation = browser.post(f"{poll.path}/slot", form | {"sure": "agree"})
 
-    text = confirmation.context["confirmation"].text
+    text = confirmation.context["confirmation"].warning
     assert "Ben has declined, and won’t get an email." in text
     assert consequence in text
     assert "Cleo" not in text

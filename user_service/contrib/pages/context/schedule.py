@@ -8,7 +8,7 @@ from django.utils.translation import gettext, ngettext
 from common.domain.timezones import to_local
 from common.web.formatting import format_day, join_words
 from user_service.contrib.events.formatting import format_truncated_list
-from user_service.contrib.events.models import Event, EventAggregate, Slot
+from user_service.contrib.events.models import Slot
 from user_service.contrib.events.services.rescheduling import BookingPreview
 
 
@@ -49,22 +49,3 @@ def format_dropped_meetings(meetings: Sequence[Slot], tz: ZoneInfo) -> list[str]
 
 def _format_dates(meetings: Sequence[Slot], tz: ZoneInfo) -> str:
     return join_words([format_day(to_local(start, tz)) for start, _ in meetings])
-
-
-def format_declined_warning(poll: EventAggregate, new_event: Event) -> list[str]:
-    """Return sentences about everyone who has declined, and will not hear that the poll is rescheduled or reopened."""
-    names = [participant.name for participant in poll.declined_participants.values()]
-    if not names:
-        return []
-    warning = ngettext(
-        "%(names)s has declined, and won’t get an email.",
-        "%(names)s have declined, and won’t get an email.",
-        len(names),
-    )
-    if new_event.slot:
-        advice = gettext("They will still count as declined. Let them know the new time.")
-    else:
-        advice = gettext(
-            "Their answer, personal link and email subscription will be deleted. Send them the poll’s link."
-        )
-    return [warning % {"names": join_words(names)}, advice]

@@ -101,6 +101,7 @@ class Confirmation:
     title: str
     text: str
     confirm_label: str
+    warning: str = ""
     cancel_label: str = ""
     cancel_url: str = ""
     alternative_slot: str = ""

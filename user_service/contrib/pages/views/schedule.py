@@ -6,13 +6,14 @@ from urllib.parse import urlencode
 from zoneinfo import ZoneInfo
 
 from django.http import HttpRequest, HttpResponse, HttpResponseRedirect
+from django.template.loader import render_to_string
 from django.utils import timezone
 from django.utils.translation import gettext
 from rest_framework.exceptions import ValidationError
 
 from common.api.exceptions import InvalidRequest, flatten_errors
 from common.domain.timezones import to_local
-from common.web.formatting import format_day
+from common.web.formatting import format_day, join_words
 from user_service.contrib.events import store as event_store
 from user_service.contrib.events.exceptions import NotFree, OutsideHours
 from user_service.contrib.events.formatting import format_meetings_value, format_schedule, format_truncated_list
@@ -28,11 +29,7 @@ from user_service.contrib.events.services.schedule import (
 )
 from user_service.contrib.events.services.validation import check_within_hours
 from user_service.contrib.pages.authentication import ORGANIZER_NAME, get_credentials, get_sent_tab_name
-from user_service.contrib.pages.context.schedule import (
-    format_conflicts,
-    format_declined_warning,
-    format_dropped_meetings,
-)
+from user_service.contrib.pages.context.schedule import format_conflicts, format_dropped_meetings
 from user_service.contrib.pages.context.schedule_fields import get_typed_fields
 from user_service.contrib.pages.forms.schedule import parse_schedule_form, parse_series_date
 from user_service.contrib.pages.grid import has_time_to_respond
@@ -188,11 +185,12 @@ class ScheduleView(ConfirmView):
                 )
         text %= {"agreed": self._format_schedule(event), "time": self._format_schedule(new_event)}
         dropped = compute_dropped_meetings(event, new_event)
-        text = " ".join([text, *format_dropped_meetings(dropped, tz), *format_declined_warning(aggregate, new_event)])
+        text = " ".join([text, *format_dropped_meetings(dropped, tz)])
         return Confirmation(
             action=action,
             title=title,
             text=text,
+            warning=_render_declined_warning(aggregate, is_reopening=not new_event.slot),
             confirm_label=confirm_label,
             cancel_label=gettext("Keep it"),
             is_destructive=not new_event.slot,
@@ -202,6 +200,13 @@ class ScheduleView(ConfirmView):
         if not event.slot:
             return ""
         return format_schedule(event, self.get_timezone(event), timezone.now())
+
+
+def _render_declined_warning(aggregate: EventAggregate, *, is_reopening: bool) -> str:
+    if not (names := [participant.name for participant in aggregate.declined_participants.values()]):
+        return ""
+    context = {"names": join_words(names), "count": len(names), "is_reopening": is_reopening}
+    return render_to_string("user_service/event_declined_warning.html", context)
 
 
 def _build_restore_confirmation(event: Event, day: date, busy_names: Sequence[str], tz: ZoneInfo) -> Confirmation:
