@@ -109,8 +109,9 @@ class Credentials:
         for participant in participants:
             if self._matches_key(participant.key_digest):
                 return participant
-        if event.poll and self._matches_key(event.key_digest):  # the organizer, who has not responded
-            return None
+        login = Credentials(caller=self.caller)
+        if event.poll and self._matches_key(event.key_digest) and not login.is_organizer(event):
+            return None  # the organizer has not responded, and any login is someone else's
         own = next(filter(self.is_participant, participants), None)
         if own is None and self.is_organizer(event):  # they may have responded with their key elsewhere
             return next(filter(event.is_organized_by, participants), None)

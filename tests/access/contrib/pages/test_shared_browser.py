@@ -86,6 +86,12 @@ def test_organizer_with_a_key_and_a_logged_in_participant_take_turns(poll, bob, 
     assert f'name="{button}" value="Bob"' in press(browser, page, "I’m Bob").text
 
 
+def test_key_of_a_logged_in_organizer_does_not_hide_their_own_response(poll, ann):
+    poll.call("PUT", "/people/Ann", {"email": ANN}, key=ann)
+
+    assert "Ann (you)" in read_text(open_browser(poll.key, token=ann).get(poll.path))
+
+
 def test_declined_user_is_offered_by_their_login_but_a_removed_guest_is_not(poll, bob):
     poll.call("PUT", "/people/Bob", {"email": BOB}, key=bob)
     poll.schedule()
