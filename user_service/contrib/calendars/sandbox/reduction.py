@@ -21,7 +21,7 @@ from user_service.ical.components import CalendarError, Component, Property, par
 MAX_EVENTS = 60_000
 # Keeping more ended series could use up the sandbox's CPU time: each is compared with every override of its UID.
 MAX_ENDED_SERIES = 5_000
-MAX_ENDED_SERIES_PER_UID = 100
+MAX_ENDED_SERIES_PER_UID = 10
 
 _OUTLOOK_BUSY_STATUS = "X-MICROSOFT-CDO-BUSYSTATUS"
 

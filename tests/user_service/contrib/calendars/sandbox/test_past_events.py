@@ -94,9 +94,9 @@ def test_ended_series_neither_reject_a_file_nor_displace_other_events(uid):
     assert read_busy(calendar(*[event(ENDED, uid="reused")] * MAX_EVENTS, *others)) == ([NINE_IS_BUSY], 0)
 
 
-@pytest.mark.parametrize(("uid_count", "kept_count"), [(1, 100), (60, 5_000)])
+@pytest.mark.parametrize(("uid_count", "kept_count"), [(1, 10), (600, 5_000)])
 def test_number_of_kept_ended_series_is_limited(uid_count, kept_count):
-    events = [event(lines, uid=str(uid)) for uid in range(uid_count) for lines in [NINE, *[ENDED] * 101]]
+    events = [event(lines, uid=str(uid)) for uid in range(uid_count) for lines in [NINE, *[ENDED] * 11]]
 
     reduced = serialize(*extract_calendars(calendar(*events), [], minute(START)))
 
