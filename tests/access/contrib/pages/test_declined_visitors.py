@@ -3,7 +3,8 @@
 import pytest
 
 from tests.support.access import BOB
-from tests.support.page_polls import BEN, Poll, open_browser, press, read_text
+from tests.support.page_polls import AFTER_MEETING, BEN, SLOT, Poll, open_browser, press, read_text
+from user_service.contrib.events.services.events import renew_organizer_key
 
 
 @pytest.fixture
@@ -51,3 +52,48 @@ def test_organizer_takes_over_the_tab_of_a_declined_guest_by_reopening(poll, ann
 
     assert page.redirect_chain == [(f"{poll.path}?as=", 302)]  # otherwise the tab's script asks for Ben again
     assert "Edit poll" in read_text(page)
+
+
+def test_no_undo_is_offered_after_the_meeting(poll, time_machine):
+    poll.schedule()
+    poll.decline("Ben", BEN)
+    time_machine.move_to(AFTER_MEETING)
+
+    text = read_text(open_browser(BEN).get(poll.path))
+
+    assert "This meeting is over." in text
+    assert "I can come after all" not in text
+
+
+def test_no_undo_is_offered_while_the_organizer_responds_for_someone_else(poll, ann):
+    poll.schedule()
+    poll.decline("Ben", BEN)
+
+    text = read_text(open_browser(BEN, token=ann).get(f"{poll.path}?person="))
+
+    assert "Answer for someone else" in text
+    assert "I can come after all" not in text
+
+
+def test_guest_whom_the_organizer_adds_again_has_not_declined(poll):
+    poll.schedule()
+    poll.decline("Ben", BEN)
+
+    poll.respond("BEN", poll.key)
+
+    assert poll.stored.declined_participants == {}
+
+
+def test_organizer_of_a_booking_gets_neither_the_undo_nor_the_button_of_an_attendee(api_request, ann, bob):
+    url = f"/event/book?attendees={BOB}&start={SLOT['start']}&end={SLOT['end']}"
+    path = open_browser(token=ann).post(url, {"key": "f" * 24})["Location"]
+    event_id = path.removeprefix("/event/")
+    key = renew_organizer_key(event_id)
+    assert api_request("DELETE", f"/events/{event_id}/people/Bob", bob).status_code == 204
+    assert api_request("DELETE", f"/events/{event_id}/people/Ann", key).status_code == 204
+
+    text = read_text(open_browser(key, token=bob).get(path))
+
+    assert "Cancel meeting" in text
+    assert "I can come after all" not in text
+    assert "I’m Bob" not in text

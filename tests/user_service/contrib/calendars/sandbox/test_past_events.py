@@ -103,6 +103,15 @@ def test_number_of_kept_ended_series_is_limited(uid_count, kept_count):
     assert reduced.count(b"RRULE") == kept_count
 
 
+def test_running_series_does_not_keep_overrides_from_years_ago():
+    series = event("DTSTART:20200103T090000Z", "RRULE:FREQ=WEEKLY")
+    override = event("RECURRENCE-ID:20200110T090000Z", "DTSTART:20200111T090000Z")
+
+    [reduced] = extract_calendars(calendar(series, override), [], minute(START))
+
+    assert [vevent.text("DTSTART") for vevent in reduced.components] == ["20200103T090000Z"]
+
+
 def format_time(name, hours, zone):
     """Return a property with the local time this many hours after START. Without a zone, it has only the date."""
     value = datetime.fromisoformat(START).replace(tzinfo=UTC) + timedelta(hours=hours)
