@@ -9,7 +9,6 @@ from functools import partial
 from pathlib import Path
 from threading import Event as Flag
 from typing import Any
-from urllib.parse import quote
 
 import pytest
 import requests
@@ -18,15 +17,13 @@ from icalendar import Calendar
 from tests.support.commands import command
 from tests.support.factories import ALWAYS, create_user, email
 from tests.support.mail_programs import (
-    PASSWORD,
-    USERNAME,
     Exim,
     open_with_evolution,
     open_with_khal,
     read_invitation,
 )
 from tests.support.series_readers import READERS
-from tests.support.servers import HOST, Redis, Server, Service, eventually
+from tests.support.servers import Redis, Server, Service, eventually
 from tests.support.threads import run_in_threads
 
 pytestmark = pytest.mark.outside
@@ -48,13 +45,7 @@ class Office(Service):
 
     def __init__(self, redis: Redis, exim: Exim) -> None:
         self.exim = exim
-        self.settings = {
-            "REDIS_URL": redis.url,
-            "MAIL_URL": f"smtp://{USERNAME}:{quote(PASSWORD, safe='')}@{HOST}:{exim.port}",
-            # Not the domain of EMAILS: a Message-ID has this one after hexadecimal digits, which may be "dee".
-            "MAIL_FROM": "W2Meet <meetings@example.com>",
-            "REQUESTS_CA_BUNDLE": str(exim.authority),
-        }
+        self.settings = {"REDIS_URL": redis.url, **exim.settings}
         super().__init__("user-service", **self.settings)
 
     def book(self, name: str, hour: int, *invite: str, **extra: Any) -> None:

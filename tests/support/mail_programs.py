@@ -12,6 +12,7 @@ from collections.abc import Sequence
 from email import message_from_bytes, policy
 from email.message import EmailMessage
 from pathlib import Path
+from urllib.parse import quote
 
 from tests.support.certificates import create_server_context
 from tests.support.servers import HOST, Server, free_port
@@ -105,6 +106,16 @@ class Exim(Server):
                 return client.noop()[0] == 250
         except OSError:
             return False
+
+    @property
+    def settings(self) -> dict[str, str]:
+        """The settings with which W2Meet sends its emails here."""
+        return {
+            "MAIL_URL": f"smtp://{USERNAME}:{quote(PASSWORD, safe='')}@{HOST}:{self.port}",
+            # Not the recipients' domain: a Message-ID has this one after hexadecimal digits, which may be "dee".
+            "MAIL_FROM": "W2Meet <meetings@example.com>",
+            "REQUESTS_CA_BUNDLE": str(self.authority),
+        }
 
     @property
     def mails(self) -> list[EmailMessage]:

@@ -17,6 +17,12 @@ from user_service.contrib.pages.cookies import KEY_COOKIES
 BEN, CLEO = "b" * 24, "c" * 24
 SLOT = {"start": "2030-01-07T09:00:00Z", "end": "2030-01-07T10:00:00Z"}
 DEADLINE, AFTER_DEADLINE, AFTER_MEETING = "2030-01-05T12:00:00Z", "2030-01-06T12:00:00Z", "2030-01-08T12:00:00Z"
+STATES = ("open", "past the deadline", "scheduled", "a series", "reopened", "all declined", "over")
+
+
+def get_poll_fields(state):
+    """Return the fields of a poll that can advance to one of STATES."""
+    return {"weekdays": ["monday"]} if state == "a series" else {"closes_at": DEADLINE}
 
 
 class Poll:
@@ -47,6 +53,22 @@ class Poll:
 
     def decline(self, name, key):
         self.call("DELETE", f"/people/{name}", key=key)
+
+    def advance_to(self, state, time_machine):
+        if state == "a series":
+            self.schedule(repeat="weekly", until="2030-01-21")
+        elif state not in ("open", "past the deadline"):
+            self.schedule()
+        match state:
+            case "past the deadline":
+                time_machine.move_to(AFTER_DEADLINE)
+            case "reopened":
+                self.call("DELETE", "/slot")
+            case "all declined":
+                self.decline("Ben", BEN)
+                self.decline("Cleo", CLEO)
+            case "over":
+                time_machine.move_to(AFTER_MEETING)
 
 
 def open_browser(key="", *other_keys, token=None):

@@ -54,6 +54,8 @@ class Credentials:
         visitor_email: The email that the browser remembers with ACCESS=open, where nobody logs in. It only identifies
             participants who were booked by someone else.
         notification_email: The recipient of a notification whose link the visitor has opened.
+        is_caller_someone_else: The key and the login of a shared browser belong to different people. The login then
+            makes the visitor neither the organizer nor a participant.
     """
 
     key: str | None = None
@@ -62,12 +64,17 @@ class Credentials:
     precondition: Precondition = no_precondition
     visitor_email: str = ""
     notification_email: str = ""
+    is_caller_someone_else: bool = False
+
+    @property
+    def own_caller(self) -> Caller | None:
+        return None if self.is_caller_someone_else else self.caller
 
     @property
     def creator_id(self) -> str | None:
         """The caller's user id, if they may manage the events that they created. A read-only token may not."""
-        if self.caller and not self.caller.scopes.isdisjoint({Scope.SELF, Scope.WRITE_USERS}):
-            return self.caller.user_id or None
+        if self.own_caller and not self.own_caller.scopes.isdisjoint({Scope.SELF, Scope.WRITE_USERS}):
+            return self.own_caller.user_id or None
         return None
 
     def is_organizer(self, event: Event) -> bool:
@@ -92,7 +99,7 @@ class Credentials:
             or hash_key(self.notification_email) == participant.unsubscribed_digest
         ):
             return True
-        is_caller = self.caller is not None and participant.is_user and self.caller.is_self(participant.email)
+        is_caller = self.own_caller is not None and participant.is_user and self.own_caller.is_self(participant.email)
         was_booked_by_other = participant.key_digest == NO_KEY + participant.user_id
         is_visitor = was_booked_by_other and participant.email in (self.visitor_email, self.notification_email)
         return (is_caller or is_visitor) and owns_email(participant)
@@ -102,16 +109,12 @@ class Credentials:
 
         The key has priority: a personal link works whoever is logged in.
         """
-        event, declined = aggregate.event, list(aggregate.declined_participants.values())
-        if self.is_organizer(event):  # only a poll's guest with their own key can have declined in this browser
-            declined = [other for other in declined if event.poll and not event.is_organized_by(other)]
-        participants = [*aggregate.participants.values(), *declined]
+        event, participants = aggregate.event, list(aggregate.participants.values())
+        if not self.is_organizer(event):  # an organizer cannot decline, but someone who was added with their key can
+            participants += aggregate.declined_participants.values()
         for participant in participants:
             if self._matches_key(participant.key_digest):
                 return participant
-        login = Credentials(caller=self.caller)
-        if event.poll and self._matches_key(event.key_digest) and not login.is_organizer(event):
-            return None  # the organizer has not responded, and any login is someone else's
         own = next(filter(self.is_participant, participants), None)
         if own is None and self.is_organizer(event):  # they may have responded with their key elsewhere
             return next(filter(event.is_organized_by, participants), None)

@@ -34,12 +34,40 @@ def get_page_caller(request: HttpRequest) -> Caller | None:
 
 
 def get_credentials(request: HttpRequest) -> Credentials:
-    """Return the credentials for a request to a page of an event: those of its tab, or else the active key."""
-    name = get_sent_tab_name(request)
-    if name is None:
+    """Return all that authorizes a request: the key of its tab, or else the active one, and the login.
+
+    These can belong to two people. For who the visitor is, use `get_visitor_credentials`.
+    """
+    if get_sent_tab_name(request) is None:
         return _get_active_credentials(request)
     assert request.resolver_match
-    return get_tab_credentials(request, event_store.get(request.resolver_match.kwargs["event_id"]), name)
+    aggregate = event_store.get(request.resolver_match.kwargs["event_id"])
+    return replace(get_visitor_credentials(request, aggregate), is_caller_someone_else=False)
+
+
+def get_visitor_credentials(request: HttpRequest, aggregate: EventAggregate, name: str | None = None) -> Credentials:
+    """Return the credentials of the one person who makes a request. `name` stands in for a missing parameter `as`.
+
+    That is the person of the tab. But a request with `?person=` is the login's, if the login may edit that response.
+    """
+    sent_name = get_sent_tab_name(request)
+    credentials = get_tab_credentials(request, aggregate, name if sent_name is None else sent_name)
+    if "person" in request.GET and credentials.is_caller_someone_else and not credentials.is_organizer(aggregate.event):
+        login = replace(credentials, key=None, is_caller_someone_else=False)
+        edited = aggregate.get_participant(request.GET.get("person", ""))
+        if login.is_organizer(aggregate.event) or (edited and login.is_participant(edited)):
+            return login
+    return credentials
+
+
+def _prefer_key(aggregate: EventAggregate, credentials: Credentials) -> Credentials:
+    """Return credentials that identify one person. In a poll, that is the owner of the key, whoever is logged in."""
+    key, login = Credentials(key=credentials.key), Credentials(caller=credentials.caller)
+    if key.is_organizer(aggregate.event):
+        is_someone_else = not login.is_organizer(aggregate.event)
+    else:
+        is_someone_else = key.get_visitor(aggregate) not in (None, login.get_visitor(aggregate))
+    return replace(credentials, is_caller_someone_else=is_someone_else and not aggregate.event.is_booking)
 
 
 def _get_active_credentials(request: HttpRequest) -> Credentials:
@@ -63,18 +91,15 @@ def get_sent_tab_name(request: HttpRequest) -> str | None:
 
 def get_tab_name(aggregate: EventAggregate, credentials: Credentials) -> str | None:
     """Return the name by which a tab asks for these credentials again, or None if they identify nobody."""
-    event, participant = aggregate.event, credentials.get_visitor(aggregate)
-    if not credentials.is_organizer(event):
-        return participant.name if participant else None
-    logged_in_participant = replace(credentials, key=None).get_visitor(aggregate)
-    if participant is None or participant is logged_in_participant or event.is_organized_by(participant):
+    if credentials.is_organizer(aggregate.event):
         return ORGANIZER_NAME
-    return participant.name  # a guest has responded in the browser of a logged-in organizer
+    participant = credentials.get_visitor(aggregate)
+    return participant.name if participant else None
 
 
 def get_tab_names(request: HttpRequest, aggregate: EventAggregate) -> list[str]:
     """Return the tab names of everyone for whom this browser can act."""
-    names = (get_tab_name(aggregate, credentials) for credentials in _get_all_credentials(request))
+    names = (get_tab_name(aggregate, credentials) for credentials in _get_all_credentials(request, aggregate))
     return [name for name in dict.fromkeys(names) if name is not None]
 
 
@@ -90,7 +115,7 @@ def get_tab_credentials(request: HttpRequest, aggregate: EventAggregate, name: s
         return credentials
     active = _get_active_credentials(request)
     if name is None:
-        return active
+        return _prefer_key(aggregate, active)
     for credentials in (active, replace(active, key=None)):
         if get_tab_name(aggregate, credentials) is None:
             return credentials
@@ -101,9 +126,9 @@ def find_credentials(request: HttpRequest, aggregate: EventAggregate, name: str)
     """Return the credentials that this browser has for a participant, even a renamed one, or for ORGANIZER_NAME."""
     normalized_name = normalize_name(name)
     renamed = None
-    for credentials in _get_all_credentials(request):
+    for credentials in _get_all_credentials(request, aggregate):
         if name == ORGANIZER_NAME:
-            if get_tab_name(aggregate, credentials) == ORGANIZER_NAME:
+            if credentials.is_organizer(aggregate.event):
                 return credentials
         elif participant := credentials.get_visitor(aggregate):
             if normalize_name(participant.name) == normalized_name:
@@ -113,10 +138,11 @@ def find_credentials(request: HttpRequest, aggregate: EventAggregate, name: str)
     return renamed
 
 
-def _get_all_credentials(request: HttpRequest) -> list[Credentials]:
+def _get_all_credentials(request: HttpRequest, aggregate: EventAggregate) -> list[Credentials]:
     """Return the login with each of the browser's keys, the active one first, and then with none."""
     active = _get_active_credentials(request)
-    return [active, *(replace(active, key=key) for key in [*cookies.get_other_keys(request), None])]
+    keys = [active.key, *cookies.get_other_keys(request), None]
+    return [_prefer_key(aggregate, replace(active, key=key)) for key in keys]
 
 
 def get_identities(request: HttpRequest, aggregate: EventAggregate) -> dict[str, str | None]:
@@ -125,7 +151,7 @@ def get_identities(request: HttpRequest, aggregate: EventAggregate) -> dict[str,
     A name can be ORGANIZER_NAME. The logged-in user needs no key, and has None.
     """
     keys_by_name: dict[str, str | None] = {}
-    login = Credentials(caller=_get_active_credentials(request).caller)
+    login = Credentials(caller=get_page_caller(request))
     for credentials in [*(Credentials(key=key) for key in cookies.get_all_keys(request)), login]:
         if participant := credentials.get_visitor(aggregate):
             keys_by_name.setdefault(participant.name, credentials.key)

@@ -27,7 +27,7 @@ def test_guest_who_declines_under_the_login_of_a_participant_gets_their_own_undo
 
 
 @pytest.mark.parametrize("has_responded", [False, True])
-def test_undo_of_a_guest_is_beside_the_controls_of_a_logged_in_organizer(poll, ann, has_responded):
+def test_guest_gets_their_undo_instead_of_the_controls_of_a_logged_in_organizer(poll, ann, has_responded):
     if has_responded:
         poll.respond("Ann", poll.key)
     poll.schedule()
@@ -37,21 +37,21 @@ def test_undo_of_a_guest_is_beside_the_controls_of_a_logged_in_organizer(poll, a
     page = browser.post(f"{poll.path}/key", {"key": BEN}, follow=True)
 
     assert page.redirect_chain == [(f"{poll.path}?switched", 302)]
-    assert "Choose another time" in read_text(page)
-    assert "Ben declined this meeting." in read_text(page)
+    assert "Choose another time" not in read_text(page)
+    assert "You declined this meeting." in read_text(page)
     press(browser, page, "I can come after all")
     assert "ben" in poll.stored.participants
 
 
-def test_organizer_takes_over_the_tab_of_a_declined_guest_by_reopening(poll, ann):
+def test_organizer_who_has_reopened_in_the_tab_of_a_declined_guest_can_switch_back(poll, ann):
     poll.schedule()
     poll.decline("Ben", BEN)
     browser = open_browser(BEN, token=ann)
 
-    page = press(browser, browser.post(f"{poll.path}/slot", {"drop": "1", "as": "Ben"}), "Cancel it")
+    press(browser, browser.post(f"{poll.path}/slot", {"drop": "1", "as": "Ben"}), "Cancel it")
 
-    assert page.redirect_chain == [(f"{poll.path}?as=", 302)]  # otherwise the tab's script asks for Ben again
-    assert "Edit poll" in read_text(page)
+    assert poll.stored.event.slot is None
+    assert "Edit poll" in read_text(press(browser, browser.get(f"{poll.path}?as=Ben"), "I’m the organizer"))
 
 
 def test_no_undo_is_offered_after_the_meeting(poll, time_machine):

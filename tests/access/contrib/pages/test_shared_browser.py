@@ -3,41 +3,14 @@
 import pytest
 
 from tests.support.access import ANN, BOB
-from tests.support.page_polls import (
-    AFTER_DEADLINE,
-    AFTER_MEETING,
-    BEN,
-    CLEO,
-    DEADLINE,
-    Poll,
-    open_browser,
-    press,
-    read_text,
-)
-
-STATES = ("open", "past the deadline", "scheduled", "a series", "reopened", "all declined", "over")
+from tests.support.page_polls import BEN, CLEO, STATES, Poll, get_poll_fields, open_browser, press, read_text
 
 
 @pytest.fixture
 def poll(request, api_request, ann, time_machine):
     state = getattr(request, "param", "open")
-    if state == "a series":
-        poll = Poll(api_request, ann, weekdays=["monday"])
-        poll.schedule(repeat="weekly", until="2030-01-21")
-        return poll
-    poll = Poll(api_request, ann, closes_at=DEADLINE)
-    if state not in ("open", "past the deadline"):
-        poll.schedule()
-    match state:
-        case "past the deadline":
-            time_machine.move_to(AFTER_DEADLINE)
-        case "reopened":
-            poll.call("DELETE", "/slot")
-        case "all declined":
-            poll.decline("Ben", BEN)
-            poll.decline("Cleo", CLEO)
-        case "over":
-            time_machine.move_to(AFTER_MEETING)
+    poll = Poll(api_request, ann, **get_poll_fields(state))
+    poll.advance_to(state, time_machine)
     return poll
 
 
@@ -59,7 +32,7 @@ def test_browser_switches_there_and_back(poll, access, settings, create_token):
     assert "I’m the organizer" not in read_text(ann)
     assert "Not Cleo?" in read_text(cleo)
     assert "I’m Cleo" not in read_text(cleo)
-    assert ("Edit poll" in read_text(cleo)) == (access == "login")
+    assert "Edit poll" not in read_text(cleo)
 
 
 @pytest.mark.parametrize("poll", ["past the deadline", "scheduled", "all declined", "over"], indirect=True)

@@ -11,7 +11,7 @@ from common.api.exceptions import Conflict
 from user_service.contrib.events import store as event_store
 from user_service.contrib.events.ical import build_event_calendar
 from user_service.contrib.events.links import build_event_url
-from user_service.contrib.pages.authentication import get_credentials
+from user_service.contrib.pages.authentication import get_visitor_credentials
 from user_service.contrib.pages.forms.schedule import parse_series_date
 from user_service.contrib.pages.views.base import EventPageView
 
@@ -24,7 +24,7 @@ class CalendarDownloadView(EventPageView):
 
     def get(self, request: HttpRequest, event_id: str, **kwargs: Any) -> HttpResponse:
         aggregate = event_store.get(event_id)
-        if participant := get_credentials(request).get_own_participant(aggregate):
+        if participant := get_visitor_credentials(request, aggregate).get_own_participant(aggregate):
             aggregate = aggregate.with_event(aggregate.event.without_dates(participant.absences))
         event = aggregate.event
         if "date" in request.GET:

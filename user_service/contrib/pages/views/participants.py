@@ -40,9 +40,9 @@ class ManageParticipantsView(ConfirmView):
 
     def post(self, request: HttpRequest, event_id: str) -> HttpResponse:
         aggregate = event_store.get(event_id)
-        credentials = authentication.get_credentials(request)
         if name := request.POST.get("remove"):
-            return self._remove(aggregate, name, credentials)
+            return self._remove(aggregate, name)
+        credentials = authentication.get_credentials(request)
         if name := request.POST.get("rejoin"):
             undo_decline(event_id, name, credentials)
             return HttpResponseRedirect(event_path(event_id))
@@ -52,13 +52,15 @@ class ManageParticipantsView(ConfirmView):
         update_event(event_id, {"required_people": request.POST.getlist("required")}, credentials)
         return HttpResponseRedirect(f"{event_path(event_id)}#people")
 
-    def _remove(self, aggregate: EventAggregate, name: str, credentials: Credentials) -> HttpResponse:
+    def _remove(self, aggregate: EventAggregate, name: str) -> HttpResponse:
         event = aggregate.event
         participant = aggregate.get_participant(name)
         if participant is None:  # the form was submitted twice
             return HttpResponseRedirect(f"{event_path(event.id)}#people")
+        credentials = authentication.get_visitor_credentials(self.request, aggregate)
         if not credentials.is_organizer(event):
-            credentials = authentication.find_credentials(self.request, aggregate, name) or credentials
+            own_credentials = authentication.find_credentials(self.request, aggregate, name)
+            credentials = own_credentials or authentication.get_credentials(self.request)
         if not credentials.is_participant(participant):
             require_organizer(self.request, event)
         if not self.is_confirmed("remove"):

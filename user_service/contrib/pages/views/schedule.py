@@ -28,7 +28,7 @@ from user_service.contrib.events.services.schedule import (
     skip_date,
 )
 from user_service.contrib.events.services.validation import check_within_hours
-from user_service.contrib.pages.authentication import ORGANIZER_NAME, get_credentials, get_sent_tab_name
+from user_service.contrib.pages.authentication import get_credentials
 from user_service.contrib.pages.context.schedule import format_conflicts, format_dropped_meetings
 from user_service.contrib.pages.context.schedule_fields import get_typed_fields
 from user_service.contrib.pages.forms.schedule import parse_schedule_form, parse_series_date
@@ -75,9 +75,7 @@ class ScheduleView(ConfirmView):
 
     def _schedule(self, new_event: Event, if_free: ParticipantSelection | None) -> HttpResponse:
         schedule_event(new_event.id, new_event.slot, get_credentials(self.request), new_event.series, if_free)
-        # Reopening deletes a declined guest, whose tab a logged-in organizer may be using.
-        query = f"?as={ORGANIZER_NAME}" if get_sent_tab_name(self.request) and not new_event.slot else ""
-        return HttpResponseRedirect(event_path(new_event.id) + query)
+        return HttpResponseRedirect(event_path(new_event.id))
 
     def _schedule_poll(
         self, aggregate: EventAggregate, new_event: Event, if_free: ParticipantSelection | None

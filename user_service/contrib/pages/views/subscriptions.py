@@ -75,7 +75,7 @@ class SubscriptionView(ConfirmView):
     def _send_opt_in(self, event_id: str) -> HttpResponse:
         aggregate = event_store.get(event_id)
         event = aggregate.event
-        credentials = authentication.get_credentials(self.request)
+        credentials = authentication.get_visitor_credentials(self.request, aggregate)
         is_organizer = credentials.is_organizer(event)
         participant = credentials.get_own_participant(aggregate)
         if not (is_organizer or participant or event.is_booking):

@@ -1,0 +1,165 @@
+"""With a guest's key, a poll's tab is the guest's. The login still authorizes what only its user can do."""
+
+import re
+from urllib.parse import urlsplit
+
+import pytest
+from cryptography.fernet import Fernet
+
+from common.domain.week import day_from_range
+from tests.support.access import ANN
+from tests.support.mail_server import MailServer
+from tests.support.page_polls import BEN, CLEO, STATES, Poll, get_poll_fields, open_browser, press, read_text
+from tests.support.pages import read_form, read_markup
+from user_service.contrib.notifications.services.subscriptions import subscribe
+from user_service.contrib.notifications.tokens import Subscription
+from user_service.contrib.pages.cookies import KEY_COOKIES
+
+DORA, OTHER_KEY, NINE = "dora@example.org", "a" * 24, "2030-01-07.09"
+
+with_and_without_scripts = pytest.mark.parametrize("tab", [{}, {"as": "Ben"}], ids=["no scripts", "scripts"])
+
+
+@pytest.fixture(autouse=True)
+def _enable_email(settings):
+    with MailServer() as server:
+        settings.MAIL_URL, settings.CALENDAR_KEYS = urlsplit(server.url), [Fernet.generate_key().decode()]
+        yield
+
+
+@pytest.fixture
+def dora(create_user, create_token):
+    create_user(DORA, name="Dora")
+    return create_token(DORA)
+
+
+@pytest.fixture
+def poll(request, api_request, ann, dora, time_machine):
+    """Dora has also responded, with her week, and has subscribed."""
+    state = getattr(request, "param", "open")
+    poll = Poll(api_request, ann, **get_poll_fields(state))
+    poll.call("PUT", "/people/Dora", {"email": DORA}, key=dora)
+    digest = poll.stored.participants["dora"].key_digest
+    subscribe(poll.id, Subscription(email=DORA, participant_digest=digest, response_count=0, language="en"))
+    poll.advance_to(state, time_machine)
+    if state == "all declined":
+        poll.decline("Dora", dora)
+    return poll
+
+
+def read_controls(page):
+    """Return the forms, fields, buttons and links, except for what a login adds: switching, and *Use my week*."""
+    main = read_markup(page).partition("<main")[2].partition("</main>")[0]
+    tags = re.findall(r"<(?:form|input|button|a|summary)\b[^>]*>[^<]*", main)
+    return [tag.strip() for tag in tags if not re.search('csrf|I’m (the|Dora)|id="visitor"|Use my week', tag)]
+
+
+@pytest.mark.parametrize("login", [ANN, DORA])
+@pytest.mark.parametrize("poll", STATES, indirect=True)
+def test_guest_has_the_same_controls_whoever_is_logged_in(poll, login, create_token):
+    expected, token = read_controls(open_browser(BEN).get(poll.path)), create_token(login)
+
+    assert f"#{BEN}" in str(expected)
+    assert read_controls(open_browser(BEN, token=token).get(poll.path)) == expected
+    assert read_controls(open_browser("", BEN, token=token).get(f"{poll.path}?as=Ben")) == expected
+
+
+def test_organizer_with_a_key_can_subscribe_under_the_login_of_a_subscriber(poll, dora):
+    assert "Email me about this poll" in read_text(open_browser(poll.key, token=dora).get(poll.path))
+    assert "Email me" not in read_text(open_browser(token=dora).get(poll.path))
+
+
+@with_and_without_scripts
+def test_guest_declines_under_the_login_of_the_organizer(poll, ann, tab):
+    poll.schedule()
+    browser = open_browser(BEN, token=ann)
+
+    page = press(browser, browser.post(f"{poll.path}/people", {"remove": "Ben"} | tab), "Decline")
+
+    assert "You declined this meeting." in read_text(page)
+    assert list(poll.stored.declined_participants) == ["ben"]
+
+
+@pytest.mark.parametrize("poll", ["a series"], indirect=True)
+def test_guest_declines_a_date_only_for_themselves_and_sees_no_other_decline(poll, ann):
+    open_browser(CLEO).post(f"{poll.path}/absences", {"person": "Cleo", "miss": "2030-01-21"})
+    browser = open_browser(BEN, token=ann)
+
+    page = browser.post(f"{poll.path}/absences", {"person": "Ben", "miss": "2030-01-14"}, follow=True)
+
+    assert "Cancel this date" not in read_text(page)
+    assert read_text(page).count("Not attending") == 1
+    assert re.findall(r"EXDATE.*:(\d{8})", browser.get(f"{poll.path}/calendar").text) == ["20300114"]
+    assert "Not attending: Cleo" in read_text(press(browser, page, "I’m the organizer"))
+
+
+@with_and_without_scripts
+def test_login_of_the_organizer_still_edits_and_schedules_the_poll(poll, ann, tab):
+    browser = open_browser(BEN, token=ann)
+
+    browser.post(f"{poll.path}/change", read_form(browser.get(f"{poll.path}/change", tab)) | {"title": "Tea"} | tab)
+    browser.post(f"{poll.path}/people", {"required": "Dora"} | tab)
+    browser.post(f"{poll.path}/slot", {"begin": "2030-01-07T11:00", "timezone": "UTC", "sure": "agree"} | tab)
+
+    event = poll.stored.event
+    assert (event.title, event.required_names, len(event.meetings)) == ("Tea", ("dora",), 1)
+
+
+@with_and_without_scripts
+@pytest.mark.parametrize(("query", "name"), [("", "Cleo"), ("?person=Cleo", "Cleo"), ("?person=Ben", "Ben")])
+def test_removal_by_the_organizer_is_no_decline(poll, ann, tab, query, name):
+    poll.schedule()
+    browser, url = open_browser(BEN, token=ann), f"{poll.path}/people{query}"
+
+    confirmation = browser.post(url, {"remove": name} | tab)
+    browser.post(url, read_form(confirmation))
+
+    assert f"Remove {name}?" in read_text(confirmation)
+    assert (poll.stored.get_participant(name), poll.stored.declined_participants) == (None, {})
+
+
+@with_and_without_scripts
+@pytest.mark.parametrize(
+    ("login", "person", "name"), [(ANN, "Cleo", "Cleo"), (ANN, "", "Eve"), (ANN, "Eve", "Eve"), (DORA, "Dora", "Dora")]
+)
+def test_login_edits_another_response_and_never_that_of_the_guest(poll, create_token, tab, login, person, name):
+    browser, ben = open_browser(BEN, token=create_token(login)), poll.stored.participants["ben"]
+    form = read_form(browser.get(poll.path, {"person": person} | tab))
+
+    response = browser.post(f"{poll.path}?person={person}", form | {"name": name, "free": NINE} | tab)
+
+    assert response.status_code == 302
+    assert poll.stored.get_participant(name).hours == {"2030-01-07": day_from_range(9 * 4, 10 * 4)}
+    assert poll.stored.get_participant("Ben") == ben
+
+
+def test_another_login_neither_takes_the_tab_nor_manages_the_poll(poll, dora):
+    browser = open_browser(BEN, token=dora)
+
+    assert read_form(browser.get(f"{poll.path}?person=Cleo"))["before"] == ["Ben"]
+    assert browser.get(f"{poll.path}/change").status_code == 403
+    assert browser.post(f"{poll.path}/people", {"remove": "Cleo", "sure": "remove"}).status_code == 403
+    assert "When can Dora come?" in read_text(open_browser(poll.key, token=dora).get(f"{poll.path}?person=Dora"))
+
+
+def test_tab_of_a_guest_removes_the_key_of_the_logged_in_organizer(poll, ann):
+    browser = open_browser(BEN, poll.key, token=ann)
+
+    browser.get(poll.path)
+
+    assert [browser.cookies[name].value for name in KEY_COOKIES] == [BEN, ""]
+
+
+@pytest.mark.parametrize("button", ["I’m the organizer", "Use my week"])
+def test_organizer_who_has_responded_before_logging_in_reaches_her_controls(poll, ann, button):
+    poll.respond("Ann", OTHER_KEY)
+    browser = open_browser(OTHER_KEY, token=ann)
+    page = browser.get(poll.path)
+    assert button in read_text(page)
+
+    if button == "Use my week":
+        page = browser.post(poll.path, read_form(page) | {"week": ANN}, follow=True)
+    else:
+        page = press(browser, page, button)
+
+    assert "Edit poll" in read_text(page)
