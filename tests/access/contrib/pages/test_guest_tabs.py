@@ -163,3 +163,14 @@ def test_organizer_who_has_responded_before_logging_in_reaches_her_controls(poll
         page = press(browser, page, button)
 
     assert "Edit poll" in read_text(page)
+
+
+def test_link_to_a_removed_participant_does_not_save_into_the_response_of_the_organizer(poll, ann):
+    poll.respond("Ann", poll.key)
+    poll.call("DELETE", "/people/Cleo")
+    browser, url = open_browser(BEN, token=ann), f"{poll.path}?person=Cleo"
+
+    browser.post(url, read_form(browser.get(url)) | {"name": "Cleo", "free": NINE})
+
+    assert list(poll.stored.participants) == ["ann", "ben", "cleo", "dora"]
+    assert not poll.stored.event.is_organized_by(poll.stored.participants["cleo"])
