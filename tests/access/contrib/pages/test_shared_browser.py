@@ -4,6 +4,7 @@ import pytest
 
 from tests.support.access import ANN, BOB
 from tests.support.page_polls import BEN, CLEO, STATES, Poll, get_poll_fields, open_browser, press, read_text
+from tests.support.pages import read_form
 
 
 @pytest.fixture
@@ -83,3 +84,19 @@ def test_name_alone_does_not_switch_to_a_declined_guest(poll):
     page = open_browser(CLEO).post(f"{poll.path}/key", {"person": "Ben"}, follow=True)
 
     assert "Ben" not in read_text(page)
+
+
+@pytest.mark.parametrize("access", ["open", "token", "login"])
+def test_guest_responds_before_the_organizer_and_gets_their_own_link(poll, access, settings, ann):
+    settings.IS_OPEN = access == "open"
+    browser = open_browser(token=ann) if access == "login" else open_browser(poll.key)
+    page = browser.get(poll.path)
+    assert "Not the organizer? Answer as someone else" in read_text(page)
+
+    form = browser.post(f"{poll.path}/key", follow=True)
+    saved = browser.post(form.wsgi_request.get_full_path(), read_form(form) | {"name": "Dan"}, follow=True)
+
+    assert "I’m the organizer" in read_text(form)
+    assert "Anyone who has it can change your answer." in read_text(saved)
+    assert poll.key not in saved.text
+    assert "Edit poll" in read_text(press(browser, saved, "I’m the organizer"))
