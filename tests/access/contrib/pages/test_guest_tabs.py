@@ -39,12 +39,16 @@ def poll(request, api_request, ann, dora, time_machine):
     state = getattr(request, "param", "open")
     poll = Poll(api_request, ann, **get_poll_fields(state))
     poll.call("PUT", "/people/Dora", {"email": DORA}, key=dora)
-    digest = poll.stored.participants["dora"].key_digest
-    subscribe(poll.id, Subscription(email=DORA, participant_digest=digest, response_count=0, language="en"))
+    subscribe_participant(poll, "Dora", DORA)
     poll.advance_to(state, time_machine)
     if state == "all declined":
         poll.decline("Dora", dora)
     return poll
+
+
+def subscribe_participant(poll, name, email):
+    digest = poll.stored.get_participant(name).key_digest
+    subscribe(poll.id, Subscription(email=email, participant_digest=digest, response_count=0, language="en"))
 
 
 def read_controls(page):
@@ -174,3 +178,23 @@ def test_link_to_a_removed_participant_does_not_save_into_the_response_of_the_or
 
     assert list(poll.stored.participants) == ["ann", "ben", "cleo", "dora"]
     assert not poll.stored.event.is_organized_by(poll.stored.participants["cleo"])
+
+
+@pytest.mark.parametrize("is_open", [False, True])
+def test_email_form_names_its_person_and_stays_with_them(poll, settings, is_open):
+    settings.IS_OPEN = is_open
+    poll.respond("<i>Eve", OTHER_KEY)
+    guest, organizer = (open_browser(key).get(poll.path) for key in (OTHER_KEY, poll.key))
+
+    assert "These emails are for <i>Eve. Your email" in read_text(guest)
+    assert "These emails are for the organizer. Your email" in read_text(organizer)
+    assert [read_form(page)["as"] for page in (guest, organizer)] == [["<i>Eve"], [""]]
+
+
+def test_email_form_warns_of_replacing_an_address_without_showing_it(poll):
+    subscribe_participant(poll, "Ben", "ben@example.org")
+
+    page = open_browser(BEN).get(poll.path)
+
+    assert "These emails are for Ben. A new address replaces the previous one." in read_text(page)
+    assert "ben@example.org" not in page.text
