@@ -9,7 +9,7 @@ from tests.support.access import ANN, auth_headers
 from tests.support.commands import run
 from tests.support.mail_programs import Exim
 from tests.support.pages import read_form
-from tests.support.servers import System, eventually
+from tests.support.servers import HOST, System, eventually
 
 pytestmark = pytest.mark.outside
 
@@ -73,3 +73,15 @@ def test_guest_can_decline_hears_of_no_other_decline_and_is_uninvited(laptop):
     laptop.session.delete(f"{laptop.api}/people/Ben")
 
     assert laptop.read_next_email(BEN).startswith("You are no longer invited to this meeting.")
+
+
+@pytest.mark.parametrize(("path", "goes_on"), [("/slot", True), ("", False)], ids=["reopened", "deleted"])
+def test_cancellation_links_to_a_poll_that_goes_on(laptop, path, goes_on):
+    laptop.read_next_email(BEN)
+
+    laptop.session.delete(laptop.api + path).raise_for_status()
+
+    lines = laptop.read_next_email(BEN).splitlines()
+    assert lines[0] == "This meeting was canceled."
+    assert ("No new time has been chosen yet." in lines) == goes_on
+    assert (f"View poll: {laptop.link.replace(HOST, 'localhost')}" in lines) == goes_on

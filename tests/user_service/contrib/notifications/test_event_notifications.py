@@ -469,3 +469,22 @@ def test_new_time_zone_of_an_all_day_meeting_sends_nothing(
     api_request("DELETE", f"{hike.path}/people/Ben", key=bens_key)
     [cancellation] = [text for mail, text in receive_emails() if mail["To"] == ben.email]
     assert "You declined" in cancellation
+
+
+@pytest.mark.parametrize("is_deleted", [False, True])
+def test_email_about_a_reopened_series_links_to_the_poll_unless_that_is_deleted_by_then(
+    api_request, create_event, respond, subscribe, schedule, receive_emails, *, is_deleted
+):
+    choir = create_event(**CHOIR)
+    ben = subscribe(choir, respond(choir, "Ben", EVENING), "ben@example.org")
+    schedule(choir, SERIES)
+    receive_emails()
+
+    api_request("DELETE", f"{choir.path}/slot", key=choir.key)
+    if is_deleted:
+        api_request("DELETE", choir.path, key=choir.key)
+
+    [(message, text)] = receive_emails()
+    assert text.startswith("This series was canceled.")
+    assert ("No new time has been chosen yet." in text) != is_deleted
+    assert (f'{ben.path}"' in message.get_body(("html",)).get_content()) != is_deleted
