@@ -194,3 +194,17 @@ def test_tab_of_the_organizer_still_manages_the_poll(open_page: OpenPage, event:
     assert (event.hours("Ben"), event.hours("Cleo")) == (["10:00-12:00"], ["10:00-12:00"])
     cleo.reload()
     expect_visitor(cleo, "Cleo")
+
+
+def test_open_tab_offers_one_switch_after_scheduling_and_after_reopening(ben: Page, event: Event) -> None:
+    event.schedule("09:00", "10:00")
+    ben.evaluate(SWITCH_TAB)
+
+    expect(ben.get_by_role("button", name="Decline")).to_be_visible()
+    expect(ben.get_by_text("Not Ben?")).to_have_count(1)
+
+    call_as_organizer(event, "DELETE", "/slot")
+    ben.evaluate(SWITCH_TAB)
+
+    expect(ben.get_by_role("button", name="Answer as someone else")).to_be_visible()
+    expect(ben.get_by_text("Not Ben?")).to_have_count(1)

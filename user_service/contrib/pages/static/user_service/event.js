@@ -62,7 +62,8 @@ async function refresh() {
   if (!newPage) return;
   if (getTabName() === requestedName) setTabName(newPage.getElementById("event").dataset.tabName ?? null);
 
-  const sections = [...newPage.querySelectorAll("[data-live]")].filter(({ id }) => document.getElementById(id));
+  // A section that the page no longer has becomes empty.
+  const sections = [...document.querySelectorAll("[data-live]")].map((old) => newPage.getElementById(old.id) ?? old.cloneNode());
   const idleSections = sections.filter(({ id }) => !isInUse(document.getElementById(id)));
   if (idleSections.length === sections.length) eventData.version = version;
   const getGridTop = () => document.querySelector("[data-painter]")?.getBoundingClientRect().top ?? 0;
