@@ -103,6 +103,24 @@ def test_number_of_kept_ended_series_is_limited(uid_count, kept_count):
     assert reduced.count(b"RRULE") == kept_count
 
 
+@in_either_order
+def test_past_overrides_do_not_count_towards_the_limit_of_ended_series(order):
+    daily = event("DTSTART:20261102T090000Z", "DTEND:20261102T100000Z", "RRULE:FREQ=DAILY;COUNT=12")
+    moved_into_the_past = [
+        event(f"RECURRENCE-ID:202611{day:02}T090000Z", "DTSTART:20261020T090000Z") for day in range(2, 13)
+    ]
+
+    assert read_busy(calendar(*order([daily, *moved_into_the_past]))) == (["2026-11-13 09:00/10:00"], 0)
+
+
+@in_either_order
+def test_past_overrides_do_not_displace_their_ended_series(order):
+    overrides = [event(f"RECURRENCE-ID:202610{day}T090000Z", "DTSTART:20261020T090000Z") for day in range(10, 20)]
+    content = calendar(*order([*overrides, event(ENDED, "SEQUENCE:2"), event(ENDLESS, "SEQUENCE:1")]))
+
+    assert read_busy(content) == ([], 0)
+
+
 def test_running_series_does_not_keep_overrides_from_years_ago():
     series = event("DTSTART:20200103T090000Z", "RRULE:FREQ=WEEKLY")
     override = event("RECURRENCE-ID:20200110T090000Z", "DTSTART:20200111T090000Z")
