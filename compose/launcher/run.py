@@ -2,6 +2,7 @@
 
 import fcntl
 import os
+import shlex
 import sys
 import threading
 import time
@@ -25,8 +26,8 @@ from compose.launcher.supervisor import Program, Supervisor
 
 WORKER = "calendar-reader"
 STARTUP_TIMEOUT_SECONDS = 60
-FIRST_TOKEN_COMMAND = (
-    ".venv/bin/w2meet user-service create_token admin@example.org --new-user Admin "  # noqa: S105  not a secret
+FIRST_TOKEN_ARGUMENTS = (
+    "user-service create_token admin@example.org --new-user Admin "  # noqa: S105  not a secret
     "--scope self --scope freebusy:read --scope users:read --scope users:write"
 )
 HEALTH_TIMEOUT_SECONDS = 3
@@ -127,7 +128,10 @@ def _announce_when_healthy(supervisor: Supervisor, ports: Mapping[str, int], dat
     if is_enabled("pages"):
         links.append(f"Web pages: {public_url}/start")
     if env.choice("ACCESS", "open", choices=("open", "token")) == "token":
-        links += [f"Create the first token: {FIRST_TOKEN_COMMAND}", f"Log in with it: {public_url}/login"]
+        # In a checkout, argv[0] is a module, which a script beside this Python has started.
+        program = sys.argv[0] if sys.argv[0].endswith("w2meet") else str(Path(sys.executable).with_name("w2meet"))
+        command = f"{shlex.quote(program)} {FIRST_TOKEN_ARGUMENTS}"
+        links += [f"Create the first token: {command}", f"Log in with it: {public_url}/login"]
     supervisor.announce(f"ready: {addresses}", *links, f"Data: {data_location}")
 
 
