@@ -19,6 +19,8 @@ from urllib.parse import quote
 import redis
 import requests
 
+from user_service.store.keys import WORKER_HEARTBEAT
+
 FOLDER = Path(__file__).with_name("stores")
 NAMES = sorted(path.stem for path in FOLDER.glob("*.redis"))
 WORD = re.compile(r"""'[^']*'|"[^"]*"|[^ ]+""")
@@ -36,8 +38,7 @@ def load(name: str, client: redis.Redis) -> dict[str, Any]:
 
 def record(name: str, client: redis.Redis, url: str) -> None:
     """Write the files of a store."""
-    lines = [line for key in sorted(client.scan_iter()) for line in _dump(key, client)]
-    (FOLDER / f"{name}.redis").write_text("\n".join([*lines, ""]))
+    (FOLDER / f"{name}.redis").write_text("\n".join([*dump(client), ""]))
     users = requests.get(f"{url}/users?limit=1000", timeout=30).json()["results"]
     paths = [f"/users/{quote(user['email'], safe='@')}{detail}" for user in users for detail in DETAILS]
     paths += sorted(f"/events/{key.decode().rpartition(':')[2]}" for key in client.scan_iter("event:*"))
@@ -51,7 +52,13 @@ def record(name: str, client: redis.Redis, url: str) -> None:
     (FOLDER / f"{name}.json").write_text("{\n" + ",\n".join(lines) + "\n}\n")
 
 
-def _dump(key: bytes, client: redis.Redis) -> Iterator[str]:
+def dump(client: redis.Redis) -> list[str]:
+    """Return the commands that store all data. The worker's heartbeat is no data."""
+    keys = set(client.scan_iter()) - {WORKER_HEARTBEAT.encode()}
+    return [line for key in sorted(keys) for line in _dump_key(key, client)]
+
+
+def _dump_key(key: bytes, client: redis.Redis) -> Iterator[str]:
     """Yield the commands that store a key. Its time to live is relative, as an absolute one would pass."""
     kind = client.type(key)
     if kind == b"string":

@@ -12,7 +12,8 @@ from tests.compat import stores
 from tests.compat.calls import compare
 from tests.support.commands import run
 from tests.support.releases import PREVIOUS_RELEASE
-from tests.support.servers import Redis, Service
+from tests.support.servers import Redis, Service, eventually
+from tests.support.worker import Worker
 from user_service.contrib.events.models import ApiBooking, PageBooking, Participant, Poll
 from user_service.contrib.events.store.codec import decode_event, encode_event
 from user_service.contrib.notifications import codec
@@ -62,6 +63,17 @@ def test_responses_about_stored_data_match_those_of_the_release(name: str, tmp_p
         with redis.client() as client:
             unbucketed = [key for key in client.scan_iter() if b"{" not in key]
             assert [key for key in unbucketed if not key.startswith((b"token:", b"asked:"))] == [b"normal-emails"]
+
+
+def test_recording_omits_the_heartbeat_of_a_running_worker(tmp_path: Path) -> None:
+    with Redis(tmp_path) as redis, redis.client() as client:
+        stores.load(PREVIOUS_RELEASE, client)
+        with Worker(redis.url):
+            eventually(lambda: client.exists("heartbeat"), "a heartbeat")
+            recorded_keys = {line.split()[1] for line in stores.dump(client)}
+
+    assert "'normal-emails'" in recorded_keys
+    assert "'heartbeat'" not in recorded_keys
 
 
 def test_every_stored_event_and_participant_re_encodes_unchanged(tmp_path: Path) -> None:
