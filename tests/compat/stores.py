@@ -1,9 +1,8 @@
-r"""Small stores that released versions wrote, and the responses of those versions.
+"""Small stores that released versions wrote, and the responses of those versions.
 
 NAME.redis has the commands that fill an empty Redis, in the syntax of redis-cli: `redis-cli < NAME.redis` works too.
-NAME.json has the responses of the release by path. Both were written while that release was running, with:
-
-    .venv/bin/python -m tests.compat.stores NAME REDIS_URL USER_SERVICE_URL
+NAME.json has the responses of the release by path. Both were written while that release was running: see "Make a
+release" in common/README.md.
 """
 
 import ast
@@ -91,6 +90,10 @@ def _unquote(word: str) -> bytes:
 
 
 if __name__ == "__main__":
-    store, redis_url, users_url = sys.argv[1:]
-    with redis.Redis.from_url(redis_url) as connection:
-        record(store, connection, users_url)
+    match sys.argv[1:]:
+        case ["load", store, redis_url]:
+            load(store, redis.Redis.from_url(redis_url))
+        case ["record", store, redis_url, users_url]:
+            record(store, redis.Redis.from_url(redis_url), users_url)
+        case _:
+            sys.exit("Usage: load NAME REDIS_URL, or record NAME REDIS_URL USER_SERVICE_URL")
