@@ -49,8 +49,10 @@ def _may_keep(key: str | None, event: Event, caller: Caller | None) -> bool:
     return not (is_managed_by(event, caller) and Credentials(key=key).is_organizer(event))
 
 
-def get_response_digest(event: Event, credentials: Credentials) -> str | None:
-    """Return the `key_digest` for the visitor's own response, or None if it gets the browser's key."""
+def get_response_digest(event: Event, credentials: Credentials, *, is_for_other: bool) -> str | None:
+    """Return the `key_digest` for a new response, or None if it gets the browser's key."""
+    if is_for_other:
+        return build_keyless_digest("added", generate_key())
     return event.key_digest if credentials.is_organizer(event) else None
 
 

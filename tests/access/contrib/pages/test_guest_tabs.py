@@ -169,13 +169,17 @@ def test_organizer_who_has_responded_before_logging_in_reaches_her_controls(poll
     assert "Edit poll" in read_text(page)
 
 
-def test_link_to_a_removed_participant_does_not_save_into_the_response_of_the_organizer(poll, ann):
+@pytest.mark.parametrize("was_open", [False, True])
+def test_form_for_a_removed_participant_saves_no_response_of_the_organizer(poll, ann, was_open):
     poll.respond("Ann", poll.key)
-    poll.call("DELETE", "/people/Cleo")
     browser, url = open_browser(BEN, token=ann), f"{poll.path}?person=Cleo"
+    open_page = browser.get(url)
+    poll.call("DELETE", "/people/Cleo")
+    form = read_form(open_page if was_open else browser.get(url)) | {"name": "Cleo", "free": NINE}
 
-    browser.post(url, read_form(browser.get(url)) | {"name": "Cleo", "free": NINE})
+    statuses = [browser.post(url, form).status_code for _ in range(2)]
 
+    assert statuses == [302, 302]
     assert list(poll.stored.participants) == ["ann", "ben", "cleo", "dora"]
     assert not poll.stored.event.is_organized_by(poll.stored.participants["cleo"])
 
