@@ -62,12 +62,14 @@ def get_visitor_credentials(request: HttpRequest, aggregate: EventAggregate, nam
 
 def _prefer_key(aggregate: EventAggregate, credentials: Credentials) -> Credentials:
     """Return credentials that identify one person. In a poll, that is the owner of the key, whoever is logged in."""
+    if aggregate.event.is_booking or credentials.caller in (None, ADMINISTRATOR):
+        return credentials
     key, login = Credentials(key=credentials.key), Credentials(caller=credentials.caller)
     if key.is_organizer(aggregate.event):
         is_someone_else = not login.is_organizer(aggregate.event)
     else:
         is_someone_else = key.get_visitor(aggregate) not in (None, login.get_visitor(aggregate))
-    return replace(credentials, is_caller_someone_else=is_someone_else and not aggregate.event.is_booking)
+    return replace(credentials, is_caller_someone_else=is_someone_else)
 
 
 def _get_active_credentials(request: HttpRequest) -> Credentials:

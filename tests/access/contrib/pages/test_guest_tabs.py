@@ -192,7 +192,7 @@ def test_email_form_names_its_person_and_stays_with_them(poll, settings, is_open
 
     assert "These emails are for <i>Eve. Your email" in read_text(guest)
     assert "These emails are for the organizer. Your email" in read_text(organizer)
-    assert [read_form(page)["as"] for page in (guest, organizer)] == [["<i>Eve"], [""]]
+    assert [set(read_form(page)["as"]) for page in (guest, organizer)] == [{"<i>Eve"}, {""}]
 
 
 def test_email_form_warns_of_replacing_an_address_without_showing_it(poll):
@@ -202,3 +202,24 @@ def test_email_form_warns_of_replacing_an_address_without_showing_it(poll):
 
     assert "These emails are for Ben. A new address replaces the previous one." in read_text(page)
     assert "ben@example.org" not in page.text
+
+
+@pytest.mark.parametrize("login", [ANN, DORA])
+def test_guest_who_removes_their_response_gets_a_blank_form_instead_of_that_of_the_login(poll, create_token, login):
+    browser = open_browser(BEN, token=create_token(login))
+
+    page = press(browser, press(browser, browser.get(poll.path), "Remove my answer"), "Remove my answer")
+
+    assert read_form(page)["before"] == [""]
+    assert "Edit poll" not in read_text(page)
+
+
+def test_open_form_of_the_organizer_stays_hers_after_a_switch(poll, settings):
+    settings.MAIL_URL = None  # `read_form` would include the fields of the email form
+    browser = open_browser(poll.key)
+    form = read_form(browser.get(poll.path))
+    browser.post(f"{poll.path}/key")
+
+    browser.post(poll.path, form | {"name": "Ann"})
+
+    assert poll.stored.event.is_organized_by(poll.stored.participants["ann"])

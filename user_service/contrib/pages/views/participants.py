@@ -1,6 +1,7 @@
 """Manage the participants of an event, and switch between those who share a browser."""
 
 from datetime import date
+from urllib.parse import urlencode
 from zoneinfo import ZoneInfo
 
 from django.http import HttpRequest, HttpResponse, HttpResponseRedirect
@@ -69,7 +70,9 @@ class ManageParticipantsView(ConfirmView):
 
         remove_participant(event.id, name, credentials)
         anchor = "outcome" if event.slot else "people"
-        return HttpResponseRedirect(f"{event_path(event.id)}#{anchor}")
+        is_guest = credentials.is_caller_someone_else and not credentials.is_organizer(event)
+        query = f"?{urlencode({'as': name})}" if is_guest else ""  # without scripts, the login would get the tab
+        return HttpResponseRedirect(f"{event_path(event.id)}{query}#{anchor}")
 
     def _renew_link(self, event: Event, name: str, credentials: Credentials) -> HttpResponse:
         if not self.is_confirmed("renew"):
