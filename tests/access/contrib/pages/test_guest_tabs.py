@@ -188,6 +188,7 @@ def test_form_for_a_removed_participant_saves_no_response_of_the_organizer(poll,
 def test_email_form_names_its_person_and_stays_with_them(poll, settings, is_open):
     settings.IS_OPEN = is_open
     poll.respond("<i>Eve", OTHER_KEY)
+    poll.respond("Dan", poll.key)  # he has typed into the organizer's form
     guest, organizer = (open_browser(key).get(poll.path) for key in (OTHER_KEY, poll.key))
 
     assert "These emails are for <i>Eve. Your email" in read_text(guest)
