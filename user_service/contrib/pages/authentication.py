@@ -52,7 +52,10 @@ def get_visitor_credentials(request: HttpRequest, aggregate: EventAggregate, nam
     """
     sent_name = get_sent_tab_name(request)
     credentials = get_tab_credentials(request, aggregate, name if sent_name is None else sent_name)
-    if "person" in request.GET and credentials.is_caller_someone_else and not credentials.is_organizer(aggregate.event):
+    if credentials.is_organizer(aggregate.event):
+        if "new_guest" in request.POST:  # a blank form has no name, and another tab has switched to the organizer
+            return replace(credentials, key=None, is_caller_someone_else=True)
+    elif "person" in request.GET and credentials.is_caller_someone_else:
         login = replace(credentials, key=None, is_caller_someone_else=False)
         edited = aggregate.get_participant(request.GET.get("person", ""))
         if login.is_organizer(aggregate.event) or (edited and login.is_participant(edited)):

@@ -100,3 +100,18 @@ def test_guest_responds_before_the_organizer_and_gets_their_own_link(poll, acces
     assert "Anyone who has it can change your answer." in read_text(saved)
     assert poll.key not in saved.text
     assert "Edit poll" in read_text(press(browser, saved, "I’m the organizer"))
+
+
+@pytest.mark.parametrize("is_open", [False, True])
+def test_blank_form_of_a_guest_stays_theirs_when_the_organizer_switches_back(poll, settings, is_open):
+    settings.IS_OPEN = is_open
+    browser = open_browser(poll.key)
+    blank = browser.post(f"{poll.path}/key", follow=True)
+    press(browser, blank, "I’m the organizer")
+
+    for _ in range(2):
+        saved = browser.post(poll.path, read_form(blank) | {"name": "Dan"}, follow=True)
+
+        assert "Dan (you)" in read_text(saved)
+        assert poll.key not in saved.text
+    assert "Edit poll" in read_text(press(browser, saved, "I’m the organizer"))
