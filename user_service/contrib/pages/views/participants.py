@@ -171,8 +171,7 @@ class SwitchParticipantView(EventPageView):
                 key = keys_by_name[name]
             else:
                 key = generate_key()
-                login = Credentials(caller=caller)
-                if login.get_own_participant(aggregate) or login.is_organizer(aggregate.event):
+                if authentication.get_tab_name(aggregate, Credentials(caller=caller)) is not None:
                     url += "&new"  # otherwise the response would be that of the logged-in user
         response = HttpResponseRedirect(url)
         activate_key(request, response, aggregate.event, key, caller)

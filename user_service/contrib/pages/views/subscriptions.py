@@ -92,7 +92,6 @@ class SubscriptionView(ConfirmView):
             subscription = tokens.Subscription(
                 email=email, participant_digest="", response_count=response_count, language=language
             )
-            subscriptions.request_subscription(event, subscription)
         elif participant:
             subscription = tokens.Subscription(
                 email=email,
@@ -101,13 +100,13 @@ class SubscriptionView(ConfirmView):
                 language=language,
                 participant_key=_get_participant_key(aggregate, credentials.key),
             )
-            subscriptions.request_subscription(event, subscription)
         else:  # an unidentified visitor of a booking, who may be an attendee without the link to decline
             subscriptions.resend_unsubscribe_link(aggregate, email)
             # The message is the same for every address, so that it does not reveal who is invited.
             text = gettext("If %(email)s is invited, we’ll send it the link again. Nobody else gets an email.")
             return self._render_message(gettext("Invited? Check your inbox"), text % {"email": email})
 
+        subscriptions.request_subscription(event, subscription)
         text = gettext("Open the link in our email to %(email)s. Check your spam folder, too: we only ask once a day.")
         return self._render_message(gettext("Check your inbox"), text % {"email": email})
 

@@ -14,7 +14,7 @@ const IDLE_MILLISECONDS = 60_000; // after this long without input, a focused fi
 const eventData = document.getElementById("event").dataset;
 
 // Each section with [data-live] is replaced when its HTML changes, or later if the visitor is using it. Elements with
-// [data-kept] are moved into the new section.
+// [data-kept] are moved into the new section. A section that the page no longer has becomes empty.
 
 const getComparableHtml = (section) => section.outerHTML.replaceAll(/name="csrfmiddlewaretoken" value="\w+"/g, "");
 const servedHtmlById = new Map([...document.querySelectorAll("[data-live]")].map((section) => [section.id, getComparableHtml(section)]));
@@ -62,7 +62,6 @@ async function refresh() {
   if (!newPage) return;
   if (getTabName() === requestedName) setTabName(newPage.getElementById("event").dataset.tabName ?? null);
 
-  // A section that the page no longer has becomes empty.
   const sections = [...document.querySelectorAll("[data-live]")].map((old) => newPage.getElementById(old.id) ?? old.cloneNode());
   const idleSections = sections.filter(({ id }) => !isInUse(document.getElementById(id)));
   if (idleSections.length === sections.length) eventData.version = version;
