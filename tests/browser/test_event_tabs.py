@@ -208,3 +208,22 @@ def test_open_tab_offers_one_switch_after_scheduling_and_after_reopening(ben: Pa
 
     expect(ben.get_by_role("button", name="Answer as someone else")).to_be_visible()
     expect(ben.get_by_text("Not Ben?")).to_have_count(1)
+
+
+@pytest.mark.parametrize("has_responded", [False, True])
+def test_organizer_responds_in_a_tab_from_before_she_opened_her_link(open_page, event, has_responded):
+    if has_responded:
+        event.respond("Ann", "10:00", "11:00", key=event.key)
+    page = open_page(event.link, timezone_id=TIMEZONE)
+    expect(open_tab(page, event.organizer_link).get_by_role("link", name="Edit poll")).to_be_visible()
+    if not has_responded:  # only a refresh can tell her from a guest
+        event.respond("Ben", "10:00", "11:00")
+        page.evaluate(SWITCH_TAB)
+        expect(page.get_by_text("Not the organizer?")).to_be_visible()
+
+    name(page).fill("Ann")
+    hour_cell(page, "14:00").click()
+    save(page)
+
+    expect(page.get_by_role("link", name="Edit poll")).to_be_visible()
+    assert "14:00-15:00" in event.hours("Ann")

@@ -34,10 +34,7 @@ def get_page_caller(request: HttpRequest) -> Caller | None:
 
 
 def get_credentials(request: HttpRequest) -> Credentials:
-    """Return all that authorizes a request: the key of its tab, or else the active one, and the login.
-
-    These can belong to two people. For who the visitor is, use `get_visitor_credentials`.
-    """
+    """Return all that authorizes a request: its tab's key and the login, even if these belong to two people."""
     if get_sent_tab_name(request) is None:
         return _get_active_credentials(request)
     assert request.resolver_match
@@ -53,7 +50,9 @@ def get_visitor_credentials(request: HttpRequest, aggregate: EventAggregate, nam
     sent_name = get_sent_tab_name(request)
     credentials = get_tab_credentials(request, aggregate, name if sent_name is None else sent_name)
     if credentials.is_organizer(aggregate.event):
-        if "new_guest" in request.POST:  # a blank form has no name, and another tab has switched to the organizer
+        namesake = aggregate.get_participant(request.POST.get("name", ""))
+        is_own_name = namesake is not None and namesake is credentials.get_visitor(aggregate)
+        if "new_guest" in request.POST and not is_own_name:  # another tab has switched to the organizer
             return replace(credentials, key=None, is_caller_someone_else=True)
     elif "person" in request.GET and credentials.is_caller_someone_else:
         login = replace(credentials, key=None, is_caller_someone_else=False)

@@ -302,5 +302,6 @@ export function enableAutosave(form, afterSave) {
     baseline = cells;
     nameField.value = newForm.elements.name.value;
     savedNameField.value = newForm.elements.before.value;
+    if (!newForm.elements.new_guest) form.elements.new_guest?.remove();
   };
 }
