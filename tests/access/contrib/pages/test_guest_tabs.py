@@ -1,6 +1,7 @@
 """With a guest's key, a poll's tab is the guest's. The login still authorizes what only its user can do."""
 
 import re
+import threading
 from urllib.parse import urlsplit
 
 import pytest
@@ -8,10 +9,13 @@ from cryptography.fernet import Fernet
 
 from common.domain.week import day_from_range
 from tests.support.access import ANN
+from tests.support.event_pages import extract_link_path
 from tests.support.mail_server import MailServer
-from tests.support.page_polls import BEN, CLEO, STATES, Poll, get_poll_fields, open_browser, press, read_text
+from tests.support.page_polls import BEN, CLEO, SLOT, STATES, Poll, get_poll_fields, open_browser, press, read_text
 from tests.support.pages import read_form, read_markup
+from user_service.contrib.events.services.events import renew_organizer_key
 from user_service.contrib.notifications.services.subscriptions import subscribe
+from user_service.contrib.notifications.tasks import send_due
 from user_service.contrib.notifications.tokens import Subscription
 from user_service.contrib.pages.cookies import KEY_COOKIES
 
@@ -21,10 +25,11 @@ with_and_without_scripts = pytest.mark.parametrize("tab", [{}, {"as": "Ben"}], i
 
 
 @pytest.fixture(autouse=True)
-def _enable_email(settings):
+def mail_server(settings):
     with MailServer() as server:
         settings.MAIL_URL, settings.CALENDAR_KEYS = urlsplit(server.url), [Fernet.generate_key().decode()]
-        yield
+        settings.MAIL_FROM = "meetings@example.org"
+        yield server
 
 
 @pytest.fixture
@@ -224,3 +229,51 @@ def test_open_form_of_the_organizer_stays_hers_after_a_switch(poll, settings):
     browser.post(poll.path, form | {"name": "Ann"})
 
     assert poll.stored.event.is_organized_by(poll.stored.participants["ann"])
+
+
+def test_guest_subscribes_as_a_participant_under_the_login_of_the_organizer(poll, ann, mail_server):
+    browser = open_browser(BEN, token=ann)
+    browser.post(f"{poll.path}/mail", {"email": "ben@example.org"})
+    send_due(threading.Event())
+    [opt_in] = mail_server.take()
+
+    browser.post(extract_link_path(opt_in.get_body(("plain",)).get_content()))
+
+    assert poll.stored.participants["ben"].notification_email == "ben@example.org"
+    assert not poll.stored.event.subscribers
+
+
+def test_blank_form_of_a_guest_stays_theirs_when_the_organizer_logs_in(poll, ann):
+    form = read_form(open_browser(OTHER_KEY).get(poll.path))
+
+    page = open_browser(OTHER_KEY, token=ann).post(poll.path, form | {"name": "Eve"}, follow=True)
+
+    assert "Eve (you)" in read_text(page)
+    assert "Edit poll" not in read_text(page)
+
+
+def test_organizer_with_a_key_keeps_her_tab_after_a_removal_under_another_login(poll, dora):
+    browser = open_browser(poll.key, token=dora)
+
+    page = press(browser, browser.post(f"{poll.path}/people", {"remove": "Ben"}), "Remove Ben")
+
+    assert "Edit poll" in read_text(page)
+
+
+@pytest.mark.parametrize("poll", ["a series"], indirect=True)
+def test_calendar_file_of_an_organizer_with_a_key_has_the_dates_that_the_login_has_declined(poll, dora):
+    open_browser(token=dora).post(f"{poll.path}/absences", {"person": "Dora", "miss": "2030-01-14"})
+
+    files = [open_browser(key, token=dora).get(f"{poll.path}/calendar").text for key in ("", poll.key)]
+
+    assert ["EXDATE" in file for file in files] == [True, False]
+
+
+def test_login_still_identifies_the_attendee_of_a_booking_beside_a_key(api_request, ann, dora):
+    url = f"/event/book?attendees={DORA}&start={SLOT['start']}&end={SLOT['end']}"
+    path = open_browser(token=ann).post(url, {"key": OTHER_KEY})["Location"]
+    event_id = path.removeprefix("/event/")
+    key = renew_organizer_key(event_id)
+    api_request("DELETE", f"/events/{event_id}/people/Ann", key)
+
+    assert "Dora (you)" in read_text(open_browser(key, token=dora).get(path))
