@@ -29,6 +29,8 @@ DETAILS = ("", "/availability", "/overrides", "/calendars", "/sharing")
 
 def load(name: str, client: redis.Redis) -> dict[str, Any]:
     """Fill an empty Redis with a store. Return the responses of the release by path."""
+    if client.keys("user:*"):
+        sys.exit("This Redis has users, which the store could overwrite. Use an empty one.")
     for line in (FOLDER / f"{name}.redis").read_text().splitlines():
         client.execute_command(*map(_unquote, WORD.findall(line)))
     responses: dict[str, Any] = json.loads((FOLDER / f"{name}.json").read_text())

@@ -65,6 +65,16 @@ def test_responses_about_stored_data_match_those_of_the_release(name: str, tmp_p
             assert [key for key in unbucketed if not key.startswith((b"token:", b"asked:"))] == [b"normal-emails"]
 
 
+def test_loading_a_store_overwrites_no_users(tmp_path: Path) -> None:
+    with Redis(tmp_path) as redis, redis.client() as client:
+        client.set("user:{40}:ann@example.org", "mine")
+
+        with pytest.raises(SystemExit, match="Use an empty one"):
+            stores.load(PREVIOUS_RELEASE, client)
+
+        assert (client.dbsize(), client.get("user:{40}:ann@example.org")) == (1, b"mine")
+
+
 def test_recording_omits_the_heartbeat_of_a_running_worker(tmp_path: Path) -> None:
     with Redis(tmp_path) as redis, redis.client() as client:
         stores.load(PREVIOUS_RELEASE, client)
