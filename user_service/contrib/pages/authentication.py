@@ -43,9 +43,9 @@ def get_credentials(request: HttpRequest) -> Credentials:
 
 
 def get_visitor_credentials(request: HttpRequest, aggregate: EventAggregate, name: str | None = None) -> Credentials:
-    """Return the credentials of the one person who makes a request. `name` stands in for a missing parameter `as`.
+    """Return the credentials of the tab's person. `name` stands in for a missing parameter `as`.
 
-    That is the person of the tab. But a request with `?person=` is the login's, if the login may edit that response.
+    A guest's blank form (`new_guest`) stays a guest's, and `?person=` uses the login if that may edit the response.
     """
     sent_name = get_sent_tab_name(request)
     credentials = get_tab_credentials(request, aggregate, name if sent_name is None else sent_name)
