@@ -488,3 +488,23 @@ def test_email_about_a_reopened_series_links_to_the_poll_unless_that_is_deleted_
     assert text.startswith("This series was canceled.")
     assert ("No new time has been chosen yet." in text) != is_deleted
     assert (f'{ben.path}"' in message.get_body(("html",)).get_content()) != is_deleted
+
+
+def test_retried_email_about_a_decline_says_nothing_of_a_later_reopening(
+    api_request, create_event, respond, subscribe, schedule, receive_emails, *, mail_server
+):
+    choir = create_event(**CHOIR)
+    bens_key = respond(choir, "Ben", EVENING)
+    subscribe(choir, bens_key, "ben@example.org")
+    schedule(choir, SERIES)
+    receive_emails()
+    api_request("DELETE", f"{choir.path}/people/Ben", key=bens_key)
+    mail_server.replies["rcpt"] = "450 full"
+    assert receive_emails() == []
+    mail_server.replies.clear()
+
+    api_request("DELETE", f"{choir.path}/slot", key=choir.key)
+
+    [(_, text)] = receive_emails(seconds=3600)
+    assert "You declined" in text
+    assert "No new time has been chosen yet." not in text
