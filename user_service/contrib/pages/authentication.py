@@ -45,7 +45,7 @@ def get_credentials(request: HttpRequest) -> Credentials:
 def get_visitor_credentials(request: HttpRequest, aggregate: EventAggregate, name: str | None = None) -> Credentials:
     """Return the credentials of the tab's person. `name` stands in for a missing parameter `as`.
 
-    A guest's blank form (`new_guest`) stays a guest's, and `?person=` uses the login if that may edit the response.
+    A form with `new_guest` is a guest's unless it has the organizer's name. `?person=` uses a login that may edit.
     """
     sent_name = get_sent_tab_name(request)
     credentials = get_tab_credentials(request, aggregate, name if sent_name is None else sent_name)
