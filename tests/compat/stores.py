@@ -39,7 +39,16 @@ def load(name: str, client: redis.Redis) -> dict[str, Any]:
 
 def record(name: str, client: redis.Redis, url: str) -> None:
     """Write the files of a store."""
-    (FOLDER / f"{name}.redis").write_text("\n".join([*dump(client), ""]))
+    responses = _fetch_responses(client, url)
+    commands = dump(client)
+    if _fetch_responses(client, url) != responses:
+        sys.exit("The data changed meanwhile, perhaps because the worker read a calendar. Record it again.")
+    (FOLDER / f"{name}.redis").write_text("\n".join([*commands, ""]))
+    (FOLDER / f"{name}.json").write_text(responses)
+
+
+def _fetch_responses(client: redis.Redis, url: str) -> str:
+    """Return the responses about all users and events as JSON, with one line for each path."""
     users = requests.get(f"{url}/users?limit=1000", timeout=30).json()["results"]
     paths = [f"/users/{quote(user['email'], safe='@')}{detail}" for user in users for detail in DETAILS]
     paths += sorted(f"/events/{key.decode().rpartition(':')[2]}" for key in client.scan_iter("event:*"))
@@ -50,7 +59,7 @@ def record(name: str, client: redis.Redis, url: str) -> None:
             # The grid repeats the intervals, and the URL has the port of that day.
             members = {member: value for member, value in response.json().items() if member not in ("grid", "url")}
             lines.append(f"{json.dumps(path)}: {json.dumps(members, ensure_ascii=False)}")
-    (FOLDER / f"{name}.json").write_text("{\n" + ",\n".join(lines) + "\n}\n")
+    return "{\n" + ",\n".join(lines) + "\n}\n"
 
 
 def dump(client: redis.Redis) -> list[str]:

@@ -75,6 +75,22 @@ def test_loading_a_store_overwrites_no_users(tmp_path: Path) -> None:
         assert (client.dbsize(), client.get("user:{40}:ann@example.org")) == (1, b"mine")
 
 
+def test_recording_writes_nothing_if_the_data_changes_meanwhile(tmp_path: Path) -> None:
+    with Redis(tmp_path) as redis, redis.client() as client, Service("user-service", REDIS_URL=redis.url) as service:
+        stores.load(PREVIOUS_RELEASE, client)
+
+        def delete_user_during_the_dump(seconds: int) -> int:
+            requests.delete(f"{service.url}/users/cyd@example.org", timeout=30)
+            return seconds
+
+        client.set_response_callback("TTL", delete_user_during_the_dump)
+
+        with pytest.raises(SystemExit, match="Record it again"):
+            stores.record(str(tmp_path / "store"), client, service.url)
+
+    assert not list(tmp_path.glob("store.*"))
+
+
 def test_recording_omits_the_heartbeat_of_a_running_worker(tmp_path: Path) -> None:
     with Redis(tmp_path) as redis, redis.client() as client:
         stores.load(PREVIOUS_RELEASE, client)
