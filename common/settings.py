@@ -64,6 +64,7 @@ SILENCED_SYSTEM_CHECKS = [
     "security.W016",  # SecurityHeadersMiddleware makes the CSRF cookie Secure over HTTPS
 ]
 _TEMPLATE_BUILTINS = [
+    "common.web.templatetags.form_identity",
     "common.web.templatetags.language",
     "common.staticfiles",
     "django.templatetags.i18n",

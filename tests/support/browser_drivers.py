@@ -8,7 +8,7 @@ one is unloaded, and would run the next step on it.
 from collections.abc import Iterator
 from contextlib import AbstractContextManager, contextmanager, nullcontext
 from datetime import date
-from typing import Protocol
+from typing import Any, Protocol
 
 from playwright.sync_api import Page
 from selenium.common import JavascriptException
@@ -32,6 +32,12 @@ class Visitor(Protocol):
 
     def back(self) -> object:
         """Press the Back button."""
+
+    def reload(self) -> object:
+        """Press the Reload button."""
+
+    def evaluate(self, expression: str) -> Any:
+        """Return the value of a JavaScript expression."""
 
     def use_tab(self, url: str) -> AbstractContextManager[None]:
         """Run the block in a new tab, and then close it."""
@@ -89,6 +95,14 @@ class SeleniumVisitor:
         # A script fails if its page is unloaded while it runs.
         self._wait = WebDriverWait(browser, TIMEOUT_MILLISECONDS / 1000, 0.1, [JavascriptException])
 
+    def reload(self) -> None:
+        # WebDriver's command is a forced reload, after which Firefox restores no fields.
+        self.browser.execute_script("document.isLeft = true; location.reload()")
+        self._wait_for_next_page("the reload")
+
+    def evaluate(self, expression: str) -> Any:
+        return self.browser.execute_script(f"return {expression}")
+
     @contextmanager
     def use_tab(self, url: str) -> Iterator[None]:
         previous_tab = self.browser.current_window_handle
@@ -118,8 +132,11 @@ class SeleniumVisitor:
         element = self.wait_for(xpath)
         self.browser.execute_script(f"document.isLeft = ({_NAVIGATES_SCRIPT})(arguments[0])", element)
         yield element
+        self._wait_for_next_page(xpath)
+
+    def _wait_for_next_page(self, cause: str) -> None:
         is_loaded = "return !document.isLeft && document.readyState === 'complete'"
-        self._wait.until(lambda browser: browser.execute_script(is_loaded), f"no page follows {xpath}")
+        self._wait.until(lambda browser: browser.execute_script(is_loaded), f"no page follows {cause}")
 
     def fill(self, xpath: str, text: str) -> None:
         self.wait_for(xpath).clear()
@@ -141,6 +158,12 @@ class ChromiumVisitor:
     def __init__(self, page: Page) -> None:
         self.page = page
         self.open, self.back = page.goto, page.go_back
+
+    def reload(self) -> None:
+        self.page.reload()
+
+    def evaluate(self, expression: str) -> Any:
+        return self.page.evaluate(expression)
 
     @contextmanager
     def use_tab(self, url: str) -> Iterator[None]:

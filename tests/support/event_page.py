@@ -68,6 +68,13 @@ class Event:
         stored = requests.get(f"{self.api}/people/{quote(name)}", headers=headers, timeout=30).json()
         return [f"{interval['start']}-{interval['end']}" for interval in stored.get("intervals", [])]
 
+    def call(self, method: str, path: str = "", **body: Any) -> Any:
+        """Send a request of the organizer, and return its JSON, if any."""
+        headers = {"Authorization": f"Bearer {self.key}"}
+        response = requests.request(method, self.api + path, json=body or None, headers=headers, timeout=30)
+        assert response.ok, response.text
+        return response.content and response.json()
+
     def schedule(self, start: str, end: str, day: date = DAY) -> None:
         """Schedule the event through the API. The times are in UTC."""
         body = {"start": f"{day}T{start}:00Z", "end": f"{day}T{end}:00Z"}

@@ -71,7 +71,7 @@ class MultiEmailField(forms.Field):
     """Email addresses in any format that `split_addresses` accepts. Cleans to a sorted list without duplicates."""
 
     def __init__(self, *, rows: int = 4, **kwargs: Any) -> None:
-        attrs = {"rows": rows, "autocapitalize": "none", "spellcheck": "false", "autocomplete": "off"}
+        attrs = {"rows": rows, "autocapitalize": "none", "spellcheck": "false"}
         super().__init__(**kwargs, widget=MultiEmailInput(attrs))
 
     def to_python(self, value: Any) -> list[str]:

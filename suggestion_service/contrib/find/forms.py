@@ -54,19 +54,19 @@ class FindForm(AvailabilityQueryForm):
         min_value=1,
         max_value=MAX_DURATION_MINUTES,
         required=False,
-        widget=forms.RadioSelect(attrs={"autocomplete": "off"}),
+        widget=forms.RadioSelect,
     )
     other_duration = forms.IntegerField(
         label=gettext_lazy("Another length, in minutes"),
         min_value=1,
         max_value=MAX_DURATION_MINUTES,
         required=False,
-        widget=forms.NumberInput(attrs={"inputmode": "numeric", "autocomplete": "off"}),
+        widget=forms.NumberInput(attrs={"inputmode": "numeric"}),
     )
     repeat = forms.CharField(
         label=gettext_lazy("How often?"),
         required=False,
-        widget=forms.Select(choices=REPEAT_CHOICES, attrs={"autocomplete": "off"}),
+        widget=forms.Select(choices=REPEAT_CHOICES),
     )
     prefer = forms.CharField(
         label=gettext_lazy("Sort by"), required=False, widget=forms.Select(choices=PREFERENCE_CHOICES)

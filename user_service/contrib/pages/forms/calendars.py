@@ -42,11 +42,7 @@ class CalendarForm(SerializerForm):
     submit_label: ClassVar[Any] = gettext_lazy("Add")
     conflict_fields = {CalendarExists: "name"}
 
-    name = forms.CharField(
-        label=gettext_lazy("Name"),
-        initial=gettext_lazy("Calendar"),
-        widget=forms.TextInput({"autocomplete": "off"}),
-    )
+    name = forms.CharField(label=gettext_lazy("Name"), initial=gettext_lazy("Calendar"))
     is_free = forms.BooleanField(label=gettext_lazy("I’m free during tentative events"), required=False)
     is_transparent_busy = forms.BooleanField(
         label=gettext_lazy("I’m busy during events marked as free, such as public holidays"), required=False

@@ -16,11 +16,7 @@ class TokenCreateForm(SerializerForm):
 
     serializer_class = TokenCreateSerializer
 
-    name = forms.CharField(
-        label=gettext_lazy("What is it for?"),
-        max_length=NAME_MAX_LENGTH,
-        widget=forms.TextInput({"autocomplete": "off"}),
-    )
+    name = forms.CharField(label=gettext_lazy("What is it for?"), max_length=NAME_MAX_LENGTH)
     days = forms.IntegerField(
         label=gettext_lazy("For how many days?"), min_value=1, max_value=MAX_TOKEN_DAYS, initial=DEFAULT_TOKEN_DAYS
     )

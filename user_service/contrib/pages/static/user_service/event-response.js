@@ -248,8 +248,7 @@ export function enableAutosave(form, afterSave) {
     location.assign(addTabName(url));
   });
 
-  // Drafts. Unsaved changes are kept in sessionStorage, because the browser's form restoration would turn partly marked
-  // hours into whole ones. A draft belongs to one participant and one time zone.
+  // Drafts. Unsaved changes are kept in sessionStorage. A draft belongs to one participant and one time zone.
 
   function getDraftKey(participant = savedNameField.value) {
     const kind = isAddingParticipant() ? "added" : "answer";
@@ -280,10 +279,6 @@ export function enableAutosave(form, afterSave) {
     sessionStorage.setItem(getDraftKey(""), JSON.stringify([nameField.value, []]));
   });
   document.getElementById("paste")?.addEventListener("submit", () => saveDraft(nameField.value));
-  form.autocomplete = "off";
-  // Safari clears a form with autocomplete="off" when it restores the page from the back/forward cache.
-  addEventListener("pagehide", ({ persisted }) => { form.autocomplete = persisted ? "on" : "off"; });
-  addEventListener("pageshow", () => { form.autocomplete = "off"; });
   try {
     restoreDraft();
   } catch (error) { // storage is blocked

@@ -1,0 +1,28 @@
+"""Lets browsers tell the versions of a form apart. See "A form on a page" in common/README.md."""
+
+import hashlib
+from dataclasses import dataclass
+
+from django import template
+from django.utils.html import format_html
+from django.utils.safestring import SafeString
+
+register = template.Library()
+
+
+@dataclass(frozen=True, slots=True)
+class FormIdentity:
+    """Firefox recognizes a form by its `name`. Chromium and WebKit use the names of its first two fields."""
+
+    name: str
+
+    @property
+    def field(self) -> SafeString:
+        """The form's first field. It stays unchecked, so it is never submitted."""
+        return format_html('<input type="checkbox" name="{}" hidden>', self.name)
+
+
+@register.simple_tag
+def form_identity(*values: object) -> FormIdentity:
+    """Return an identity that changes with these values. Their `repr` must be the same in every process."""
+    return FormIdentity(f"form-{hashlib.blake2b(repr(values).encode(), digest_size=8).hexdigest()}")
