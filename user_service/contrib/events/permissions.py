@@ -89,7 +89,7 @@ class Credentials:
 
         - The participant's key.
         - The link in a notification to the participant, even after they have unsubscribed.
-        - A login or token of the participant's user.
+        - A login or token of the participant's user, or of a guest's owner.
         - For a participant who was booked by someone else, and so has no key: the user's email.
         """
         if self._matches_key(participant.key_digest):
@@ -99,7 +99,10 @@ class Credentials:
             or hash_key(self.notification_email) == participant.unsubscribed_digest
         ):
             return True
-        is_caller = self.own_caller is not None and participant.is_user and self.own_caller.is_self(participant.email)
+        caller = self.own_caller
+        if participant.owner_id and not participant.is_user:
+            return caller is not None and caller.has_scope(Scope.SELF) and caller.user_id == participant.owner_id
+        is_caller = caller is not None and participant.is_user and caller.is_self(participant.email)
         was_booked_by_other = participant.key_digest == NO_KEY + participant.user_id
         is_visitor = was_booked_by_other and participant.email in (self.visitor_email, self.notification_email)
         return (is_caller or is_visitor) and owns_email(participant)
