@@ -277,3 +277,23 @@ def test_login_still_identifies_the_attendee_of_a_booking_beside_a_key(api_reque
     api_request("DELETE", f"/events/{event_id}/people/Ann", key)
 
     assert "Dora (you)" in read_text(open_browser(key, token=dora).get(path))
+
+
+@pytest.mark.parametrize("button", ["I’m the organizer", "I’m Ann"])
+@pytest.mark.parametrize("poll", STATES, indirect=True)
+def test_switch_to_the_logged_in_organizer_is_at_the_top_and_only_there(poll, create_token, button):
+    if button == "I’m Ann":
+        poll.respond("Ann", poll.key)
+    browser = open_browser(BEN, token=create_token(ANN))
+
+    page = browser.get(poll.path)
+
+    assert button in read_markup(page).partition('id="group"')[0].partition('id="answer"')[0]
+    assert "Not Ben?" in read_text(page)
+    assert "Edit poll" in read_text(press(browser, page, button))
+
+
+def test_other_switches_stay_in_the_response_form(poll, dora):
+    form = read_markup(open_browser(BEN, poll.key, token=dora).get(poll.path)).partition('id="answer"')[2]
+
+    assert re.findall("I’m (the organizer|Dora)", form) == ["the organizer", "Dora"]
