@@ -6,15 +6,17 @@ from typing import Any
 
 from django.utils import timezone, translation
 from drf_spectacular.utils import OpenApiParameter, extend_schema
+from icalendar import Calendar
 from rest_framework.request import Request
 from rest_framework.response import Response
 
 from common import ical
+from common.api.exceptions import UnknownEvent
 from common.api.schema import ETAG_HEADER, no_content, with_etag
 from common.api.views import ServiceView
 from user_service.contrib.events import store
 from user_service.contrib.events.authentication import get_credentials
-from user_service.contrib.events.ical import build_event_feed
+from user_service.contrib.events.ical import build_canceled_feed, build_event_feed
 from user_service.contrib.events.links import build_event_url
 from user_service.contrib.events.models import EventAggregate
 from user_service.contrib.events.permissions import RateLimit, check_can_create
@@ -82,12 +84,19 @@ class EventDetailView(OrganizerView):
     def get(self, request: Request, event_id: str) -> Response:
         """Read an event.
 
-        `format=ics` returns a calendar to subscribe to, which shows the meeting as soon as it is scheduled.
+        `format=ics` returns a calendar to subscribe to, which shows the meeting as soon as it is scheduled. If a
+        scheduled event is deleted, the calendar is empty until the event would have expired.
         """
         query = EventQuerySerializer(data=request.query_params)
         query.is_valid(raise_exception=True)
         with translation.override(query.validated_data.get("language")):
-            return self.render_event(store.get(event_id))
+            try:
+                return self.render_event(store.get(event_id))
+            except UnknownEvent:
+                is_feed = request.accepted_renderer.format == ical.FORMAT
+                if is_feed and (canceled := store.get_canceled_meeting(event_id)):
+                    return _render_feed(build_canceled_feed(canceled), event_id)
+                raise
 
     @extend_schema(operation_id="update_event", responses=EventSerializer)
     def patch(self, request: Request, event_id: str) -> Response:
@@ -124,10 +133,14 @@ class EventDetailView(OrganizerView):
         if self.request.accepted_renderer.format != ical.FORMAT:
             return super().render_event(aggregate)
         calendar = build_event_feed(aggregate, build_event_url(aggregate.event, self.request), timezone.now())
-        response = ical.calendar_response(calendar, aggregate.event.id)
-        # Hash the content: the entry of an unscheduled event moves to the next date without a new revision.
-        response["ETag"] = f'"{hashlib.blake2b(response.data, digest_size=8).hexdigest()}"'
-        return response
+        return _render_feed(calendar, aggregate.event.id)
+
+
+def _render_feed(calendar: Calendar, event_id: str) -> Response:
+    response = ical.calendar_response(calendar, event_id)
+    # Hash the content: the entry of an unscheduled event moves to the next date without a new revision.
+    response["ETag"] = f'"{hashlib.blake2b(response.data, digest_size=8).hexdigest()}"'
+    return response
 
 
 class EventChangesView(EventBaseView):
