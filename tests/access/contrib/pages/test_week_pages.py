@@ -9,6 +9,7 @@ from django.test import Client
 from common.api import authentication
 from tests.support.access import ANN, APIRequest
 from tests.support.login import OTHER_ORIGIN, log_in, submit_form
+from tests.support.page_polls import open_browser
 from tests.support.pages import read_form
 
 DATES, CALENDARS = f"/week/{ANN}/dates", f"/week/{ANN}/calendars"
@@ -95,3 +96,9 @@ def test_saved_week_has_a_new_version_and_an_ended_session_none(ann: str) -> Non
     assert (saved.status_code, rejected.status_code) == (204, 204)
     assert saved["ETag"] not in ("", form["version"][0])
     assert "ETag" not in rejected
+
+
+def test_calendars_page_says_that_the_feed_has_no_polls(ann: str) -> None:
+    page = open_browser(token=ann).get(f"/week/{ANN}/calendars")
+
+    assert "booked meetings, but no polls. Each poll has its own link" in page.text
