@@ -85,10 +85,11 @@ def test_tab_never_acts_for_another_person_when_its_own_is_gone(poll: str, ann: 
         (visit(renew_organizer_key(poll), DAN), "Dan"),
         (visit(CLEO), ""),  # the organizer has logged out
     ):
-        page = browser.get(f"{path}?as={name}").context
+        response = browser.get(f"{path}?as={name}")
+        page = response.context
 
         assert (page["participant"], page["is_organizer"], page["tab_name"]) == (None, False, name)
-        assert page["other_identities"]
+        assert 'form="visitor" name="person"' in response.text
 
 
 def test_tab_of_a_logged_in_organizer_ignores_the_key_of_a_guest(poll: str, ann: str) -> None:

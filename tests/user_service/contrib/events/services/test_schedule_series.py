@@ -294,7 +294,7 @@ def test_series_skips_dates_on_which_participants_are_unavailable(
 
     time_machine.move_to("2030-03-20")  # after the first meeting
     press(organizer, f"{path}/slot", organizer.get(path), "Mon 25 Mar")
-    assert "No meeting on Mon 25 Mar" in organizer.get(path).text
+    assert "Restore: Mon 25 Mar" in organizer.get(path).text
 
 
 @pytest.mark.parametrize(
