@@ -115,6 +115,21 @@ def test_organizer_keeps_a_response_that_a_program_has_added(poll, ann, root):
     assert read_form(save(open_browser(token=ann), poll.path, free=NINE)).get("free") == [NINE]
 
 
+def test_organizer_keeps_her_response_beside_one_that_has_her_key(poll, ann):
+    browser = open_browser(token=ann)
+    save(browser, poll.path, week=ANN)
+    poll.respond("Aaron", poll.key)
+
+    assert read_form(save(browser, poll.path, free=NINE))["before"] == ["Ann"]
+
+
+def test_edit_by_the_organizer_and_a_new_link_lock_no_user_out(poll, ann, dora, can_save):
+    save(open_browser(token=ann), f"{poll.path}?person=Dora", free=NINE)
+    poll.call("POST", "/people/Dora/key")
+
+    assert can_save(dora)
+
+
 def test_login_keeps_the_response_when_the_laptop_uses_the_week_for_a_while(poll, phone, laptop, dora, can_save):
     save(laptop, poll.path, week=DORA)
     save(laptop, poll.path, free=TEN)
