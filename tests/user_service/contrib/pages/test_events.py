@@ -106,6 +106,18 @@ def test_event_can_last_all_day(organizer: Client, api_request: Any) -> None:
     assert organizer.get(path).content.decode().count('name="free"') == 24
 
 
+def test_update_drops_past_dates_that_are_too_far_from_the_new_ones(
+    organizer: Client, api_request: Any, time_machine: TimeMachineFixture
+) -> None:
+    first, second, new = (str(DAY + timedelta(days=days)) for days in (0, 1, 92))
+    path = create(organizer, dates=[first, second])
+    time_machine.shift(timedelta(days=20))
+
+    organizer.post(f"{path}/change", read_form(organizer.get(f"{path}/change")) | {"dates": [new]})
+
+    assert api_request("GET", path.replace("event", "events")).json()["dates"] == [second, new]
+
+
 def test_update_keeps_past_dates(organizer: Client, api_request: Any, time_machine: TimeMachineFixture) -> None:
     path = create(organizer, dates=[str(DAY), str(DAY + timedelta(days=3))])
     time_machine.move_to(datetime.combine(DAY + timedelta(days=1), time(12), UTC))
