@@ -124,6 +124,7 @@ def test_only_remaining_date_can_be_restored_while_it_is_ahead(office, time_mach
 
     assert read_dates(ann.get(path)) == ["Mon 6 May Canceled Restore"]
     assert read_dates(ben.get(path)) == ["Mon 6 May Canceled"]
+    assert "This meeting is over." in ben.get(path).text
     assert "No meeting on" not in ben.get(path).text.partition("<main")[2]
     assert office.read_calendar("Ben") == set()
     assert [len(meetings) for _, meetings in office.entries["Ben"].values()] == [1]  # that of April stays
@@ -138,4 +139,3 @@ def test_only_remaining_date_can_be_restored_while_it_is_ahead(office, time_mach
     time_machine.move_to(at_ten(LAST)["end"])
 
     assert read_dates(ann.get(path)) == []
-    assert "This meeting is over." in ann.get(path).text
