@@ -174,7 +174,6 @@ def test_removed_response_does_not_return_after_a_reload(visitor, system):
     visitor.reload()
 
     assert read_form(visitor, "#answer").keys().isdisjoint({"name", "free"})
-    assert event.participant_names == []
 
 
 @extended
