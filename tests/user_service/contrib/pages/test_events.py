@@ -111,7 +111,7 @@ def test_update_drops_past_dates_that_are_too_far_from_the_new_ones(
 ) -> None:
     first, second, new = (str(DAY + timedelta(days=days)) for days in (0, 1, 92))
     path = create(organizer, dates=[first, second])
-    time_machine.shift(timedelta(days=20))
+    time_machine.move_to(datetime.combine(DAY + timedelta(days=10), time(12), UTC))
 
     organizer.post(f"{path}/change", read_form(organizer.get(f"{path}/change")) | {"dates": [new]})
 
