@@ -130,6 +130,15 @@ def test_edit_by_the_organizer_and_a_new_link_lock_no_user_out(poll, ann, dora, 
     assert can_save(dora)
 
 
+def test_new_link_keeps_the_login_of_a_user_who_responded_with_the_key_of_the_organizer(poll, bob, can_save):
+    save(open_browser(poll.key, token=bob), poll.path, week=BOB)
+    assert can_save(bob, "Bob")
+
+    poll.call("POST", "/people/Bob/key")
+
+    assert can_save(bob, "Bob")
+
+
 def test_login_keeps_the_response_when_the_laptop_uses_the_week_for_a_while(poll, phone, laptop, dora, can_save):
     save(laptop, poll.path, week=DORA)
     save(laptop, poll.path, free=TEN)
