@@ -19,7 +19,8 @@ class FormIdentity:
     @property
     def field(self) -> SafeString:
         """The form's first field. It stays unchecked, so it is never submitted."""
-        return format_html('<input type="checkbox" name="{}" hidden>', self.name)
+        # Without `value`, scripts would read "on", which differs from the default, and take the form for edited.
+        return format_html('<input type="checkbox" name="{}" value="" hidden>', self.name)
 
 
 @register.simple_tag
