@@ -35,7 +35,8 @@ class Checkout:
 
     def __init__(self, folder: Path) -> None:
         self.folder = folder
-        shutil.copytree(ROOT, folder, ignore=shutil.ignore_patterns(".venv", ".git", ".data", ".env", "*cache*"))
+        untracked = shutil.ignore_patterns(".venv", ".git", ".data", ".env", ".*_cache", "__pycache__")
+        shutil.copytree(ROOT, folder, ignore=untracked)
         ports = {env_name(service, "PORT"): str(free_port()) for service in SERVICES}
         self.url = f"http://{HOST}:{ports['USER_SERVICE_PORT']}"
         self.run(CREATE_SETTINGS)
