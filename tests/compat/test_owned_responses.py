@@ -1,12 +1,21 @@
 """A response stays with its user's login through a rollback."""
 
+import subprocess
+import sys
+
+import pytest
 import requests
 
 from tests.support.access import ANN, auth_headers
 from tests.support.commands import run
 from tests.support.events import LUNCH
+from tests.support.page_polls import SLOT
+from tests.support.pages import read_form
+from tests.support.redis_data import find_keys_containing
 from tests.support.releases import PREVIOUS_RELEASE, OldService, unpack_release
 from tests.support.servers import Redis, Service
+
+RELEASE_1_19 = "7f593a06"
 
 
 def test_login_keeps_a_response_that_the_previous_release_has_saved_with_its_key(tmp_path):
@@ -31,3 +40,48 @@ def test_login_keeps_a_response_that_the_previous_release_has_saved_with_its_key
         assert save(new, token, intervals=[]).status_code == 200
         assert save(old, key, intervals=[], timezone="Asia/Tokyo").status_code == 200
         assert save(new, token, intervals=[]).status_code == 200
+
+
+@pytest.mark.long
+def test_marked_hours_beside_1_19_behave_as_the_upgrade_note_says(tmp_path):
+    source = unpack_release(RELEASE_1_19, tmp_path / "source")
+    with (
+        Redis(tmp_path) as redis,
+        redis.client() as client,
+        Service("user-service", REDIS_URL=redis.url, ACCESS="token") as new,
+        OldService(source, "user-service", REDIS_URL=redis.url, ACCESS="token") as old,
+        requests.Session() as ann,
+    ):
+        run("user_service", "import_users", "-", stdin=f"email,name\n{ANN},Ann\n", REDIS_URL=redis.url)
+        ann.headers.update(auth_headers(run("user_service", "create_token", ANN, REDIS_URL=redis.url).out.strip()))
+        poll = {"title": "Lunch", "timezone": "UTC", "dates": ["2030-01-07"], "start": "09:00", "end": "12:00"}
+        event_id = ann.post(f"{new.url}/events", json=poll).json()["id"]
+        for service, cells in [(new, ["2030-01-07.09"]), (old, ["2030-01-07.09", "2030-01-07.10"])]:
+            page = f"{service.url}/event/{event_id}"
+            ann.post(page, read_form(ann.get(page)) | {"free": cells}).raise_for_status()
+
+        def schedule(service, **slot):
+            ann.put(f"{service.url}/events/{event_id}/slot", json=SLOT | slot).raise_for_status()
+
+        def get_busy_ends(service):
+            busy = ann.get(f"{service.url}/users/{ANN}/busy?start=2030-01-07&end=2030-01-08").json()["busy"]
+            return [interval["end"][11:16] for interval in busy]
+
+        def run_old(*args):
+            command = ["env", f"REDIS_URL={redis.url}", sys.executable, "user_service/manage.py", *args]
+            subprocess.run(command, cwd=source, check=True, capture_output=True)
+
+        schedule(new)
+        assert get_busy_ends(old) == ["10:00"]
+        schedule(old, end="2030-01-07T10:30:00Z")
+        run("user_service", "run_worker", "--once", REDIS_URL=redis.url)
+        assert get_busy_ends(new) == ["10:30"]
+        run_old("run_worker", "--once")
+        assert get_busy_ends(new) == []
+        schedule(new)
+        assert get_busy_ends(new) == ["10:00"]
+
+        run_old("delete_user", ANN, "--yes")
+        assert any(event_id in str(key) for key in find_keys_containing(client, ANN))
+        run("user_service", "delete_user", ANN, "--yes", REDIS_URL=redis.url)
+        assert find_keys_containing(client, ANN) == []

@@ -81,6 +81,12 @@ def read_text(page):
     return " ".join(unescape(strip_tags(read_markup(page))).split())
 
 
+def save(browser, path, **fields):
+    page = browser.post(path, read_form(browser.get(path)) | fields, follow=True)
+    assert page.redirect_chain, read_text(page)
+    return page
+
+
 def press(browser, page, label):
     """Submit the form of the only button with this label, and return the next page."""
     [button] = re.finditer(rf"<button([^>]*)>{label}</button>", page.text)

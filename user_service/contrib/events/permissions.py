@@ -80,7 +80,7 @@ class Credentials:
     def is_organizer(self, event: Event) -> bool:
         """Return whether these are the organizer's key, or the login or token of the user who created the event."""
         is_creator = self.creator_id is not None and self.creator_id == event.creator_id
-        return is_creator or self._matches_key(event.key_digest)
+        return is_creator or self.matches_key(event.key_digest)
 
     def is_participant(self, participant: Participant) -> bool:
         """Return whether these credentials identify the participant.
@@ -89,10 +89,10 @@ class Credentials:
 
         - The participant's key.
         - The link in a notification to the participant, even after they have unsubscribed.
-        - A login or token of the participant's user, or of a guest's owner.
+        - A login or token of the response's owner.
         - For a participant who was booked by someone else, and so has no key: the user's email.
         """
-        if self._matches_key(participant.key_digest):
+        if self.matches_key(participant.key_digest):
             return True
         if self.notification_email and (
             self.notification_email == participant.notification_email
@@ -116,7 +116,7 @@ class Credentials:
         if not self.is_organizer(event):  # an organizer cannot decline, but someone who was added with their key can
             participants += aggregate.declined_participants.values()
         for participant in participants:
-            if self._matches_key(participant.key_digest):
+            if self.matches_key(participant.key_digest):
                 return participant
         own = next(filter(self.is_participant, participants), None)
         if own is None and self.is_organizer(event):  # they may have responded with their key elsewhere
@@ -157,7 +157,7 @@ class Credentials:
         if self.rate_limit_key and is_limited:
             enforce_rate_limit(tokens.count_request(f"{limit}:{self.rate_limit_key}", REQUESTS_PER_MINUTE[limit]))
 
-    def _matches_key(self, key_digest: str) -> bool:
+    def matches_key(self, key_digest: str) -> bool:
         return self.key is not None and compare_digest(hash_key(self.key), key_digest)
 
     def _deny(self, message: str) -> APIException:

@@ -75,6 +75,6 @@ def has_login(event: Event) -> bool:
 
 def belongs_to_login(event: Event, participant: Participant) -> bool:
     """Return whether the participant can log in to edit their response. Pages show them no personal link."""
-    if participant.is_user or participant.owner_id:
+    if participant.owner:
         return not settings.IS_OPEN
     return has_login(event) and event.has_organizer_key(participant)

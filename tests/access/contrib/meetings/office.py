@@ -187,6 +187,11 @@ class Office:
             subscriptions.subscribe(created["id"], Subscription(self.emails[name], digest, 0, "en-GB"))
         return f"/event/{created['id']}"
 
+    def mark_hours(self, name, path, cells):
+        """Save these cells on a poll's page, in a user's browser."""
+        browser = self.browsers[name]
+        assert browser.post(path, read_form(browser.get(path)) | {"free": cells}).status_code == 302
+
     def put_slot(self, path, model, **fields):
         return self.api_request(
             "PUT", f"{path.replace('event', 'events')}/slot", self.poll_key, format_schedule(model) | fields

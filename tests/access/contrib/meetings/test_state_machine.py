@@ -12,6 +12,9 @@ After each step, these invariants hold:
 6. All of this holds after `change_email`. After `delete_user`, no export, page or Redis key names the user.
 7. Whatever is done to a series is done to its moved dates. Each of them is a calendar entry of its own.
 
+In the poll, Ben uses his week. Cleo has marked all hours but one, so nothing else of hers is checked. A meeting
+in that hour is in her emails, as in a guest's, but she is not busy then.
+
 The reference model decides who is expected when, and so checks 3, 4 and 7.
 """
 
@@ -49,6 +52,21 @@ buffers = st.sampled_from([0, 0, 15])
 kinds = st.sampled_from(["page", "page", "api", "poll"])
 kinds_with_pages = st.sampled_from(["page", "page", "poll"])
 
+UNMARKED = "monday.10"
+MARKED = sorted({f"{day}.{hour:02}" for day in ("monday", "tuesday") for hour in range(8, 15)} - {UNMARKED})
+
+
+def has_marked_hours(kind, name):
+    return (kind, name) == ("poll", "Cleo")
+
+
+def has_unmarked_time(kind, name, time):
+    return has_marked_hours(kind, name) and any(f"{local(minute):%A.%H}".lower() == UNMARKED for minute in time)
+
+
+def get_reserved_slots(model, name):
+    return [slot for slot in model.slots(name) if not has_unmarked_time(model.kind, name, minutes(slot))]
+
 
 class MeetingMachine(RuleBasedStateMachine):
     """`meetings` has the model of each kind of meeting that is scheduled."""
@@ -58,6 +76,7 @@ class MeetingMachine(RuleBasedStateMachine):
         self.office = open_office()
         self.users = set(USERS)
         self.meetings, self.paths = {}, {"poll": self.office.create_poll()}
+        self.office.mark_hours("Cleo", self.paths["poll"], MARKED)
         self.titles = {"page": "Planning", "api": "Interview", "poll": "Choir"}
         self.blocked = {name: {} for name in USERS}  # the minutes of each override, by date
         self.sick = {name: set() for name in USERS}
@@ -107,9 +126,10 @@ class MeetingMachine(RuleBasedStateMachine):
 
     def build(self, kind, repeat, at, invited, buffer=0):
         def is_busy(name, time, buffer_time):
-            if name == GUEST:
-                return False
-            others = [slot for other, model in self.meetings.items() if other != kind for slot in model.slots(name)]
+            if name == GUEST or has_marked_hours(kind, name):
+                return has_unmarked_time(kind, name, time)
+            other_models = [model for other, model in self.meetings.items() if other != kind]
+            others = [slot for model in other_models for slot in get_reserved_slots(model, name)]
             appointments = self.sick[name].union(*map(minutes, others))
             return bool(appointments & (time | buffer_time) or set().union(*self.blocked[name].values()) & time)
 
@@ -359,7 +379,8 @@ class MeetingMachine(RuleBasedStateMachine):
     def decline_or_undo(self, kind, name):
         if old := self.get_link_holder(kind, name):
             has_left = name in old.left
-            expected = old.decline_if_busy(replace(old, left=old.left ^ {name}))
+            new = replace(old, left=old.left ^ {name})
+            expected = new if has_marked_hours(kind, name) else old.decline_if_busy(new)
             response = self.office.use_link(name, self.paths[kind], **{"rejoin" if has_left else "remove": name})
             assert response.status_code == (200 if expected else 409)
             self.expect(kind, expected, reports=True)
@@ -368,7 +389,8 @@ class MeetingMachine(RuleBasedStateMachine):
     def decline_or_accept_date(self, kind, name, period):
         old = self.get_link_holder(kind, name)
         if old and old.repeat and name not in old.left and period in old.upcoming:
-            expected = old.reject_if_busy(replace(old, declined=old.declined ^ {(name, period)}))
+            new = replace(old, declined=old.declined ^ {(name, period)})
+            expected = new if has_marked_hours(kind, name) else old.reject_if_busy(new)
             action = "come" if (name, period) in old.declined else "miss"
             response = self.office.use_link(name, self.paths[kind], person=name, **{action: old.date(period)})
             assert response.status_code == (200 if expected else 409)
@@ -421,20 +443,27 @@ class MeetingMachine(RuleBasedStateMachine):
     @precondition(lambda self: "Cleo" in self.users and self.renames)  # late, so that most steps have her
     @rule()
     def delete_user(self):
+        """Her marked hours stay in the poll, as those of a guest without emails."""
         assert commands.call("delete_user", self.office.emails["Cleo"], "--yes").code == 0
         self.users.remove("Cleo")
         reported = [
             "Ann"
             for kind, model in self.meetings.items()
-            if kind != "api" and model.upcoming and "Cleo" in model.invited - model.left
+            if kind == "page" and model.upcoming and "Cleo" in model.invited - model.left
         ]
-        self.meetings = {kind: model.remove("Cleo") for kind, model in self.meetings.items()}
+        self.meetings = {
+            kind: replace(model, unsubscribed=model.unsubscribed | {"Cleo"}) if kind == "poll" else model.remove("Cleo")
+            for kind, model in self.meetings.items()
+        }
+        self.office.links.pop(("Cleo", self.paths["poll"]), None)
         self.check(reported)
-        pages = [self.office.browsers["Ann"].get(self.paths[kind]).text for kind in self.meetings if kind != "api"]
+        pages = [self.office.browsers["Ann"].get(self.paths[kind]).text for kind in self.meetings if kind == "page"]
         for text in (commands.call("export_users").out, *pages):
             assert "Cleo" not in text
             assert self.office.emails["Cleo"] not in text
-        assert find_keys_containing(django_redis.get_redis_connection(), "Cleo", self.office.emails["Cleo"]) == []
+        redis, poll_id = django_redis.get_redis_connection(), self.paths["poll"].rpartition("/")[2]
+        assert find_keys_containing(redis, self.office.emails["Cleo"]) == []
+        assert [key for key in find_keys_containing(redis, "Cleo") if poll_id not in str(key)] == []
 
     # The invariants
 
@@ -455,6 +484,11 @@ class MeetingMachine(RuleBasedStateMachine):
             return
         silent = self.meetings.get(kind, new).unsubscribed | new.unsubscribed  # even their removal sends no email
         before = {name: self.get_entries(kind, name) for name in self.office.emails.keys() - silent}
+        if kind == "poll":  # it trusts her hours, but no booking may take that time afterwards
+            had = get_reserved_slots(self.meetings[kind], "Cleo") if kind in self.meetings else []
+            gained = set().union(*(minutes(slot) for slot in get_reserved_slots(new, "Cleo") if slot not in had))
+            booked = [slot for other, model in self.meetings.items() if other != kind for slot in model.slots("Cleo")]
+            self.forced |= gained & set().union(*map(minutes, booked))
         self.meetings[kind], self.titles[kind] = new, title or self.titles[kind]
         recipients = Counter()
         for name, old_entries in before.items():
@@ -476,7 +510,9 @@ class MeetingMachine(RuleBasedStateMachine):
             if name == GUEST:
                 continue
 
-            times_taken = [minutes(slot) for model in self.meetings.values() for slot in model.slots(name)]
+            times_taken = [
+                minutes(slot) for model in self.meetings.values() for slot in get_reserved_slots(model, name)
+            ]
             sick = {minute for minute in self.sick[name] if minute >= office.now}
             assert set().union(*map(minutes, office.read_busy(name))) == sick.union(*times_taken)
             assert office.read_feed(name) == expected["page"] | expected["api"]
@@ -484,7 +520,7 @@ class MeetingMachine(RuleBasedStateMachine):
                 (title, next(slot for slot in slots if slot[1] > office.now))
                 for kind, model in self.meetings.items()
                 for title, slots in self.get_entries(kind, name).values()
-                if name in model.invited
+                if name in model.invited and not has_unmarked_time(kind, name, minutes(slots[0]))
             }
             assert all(one & other <= self.forced for one, other in combinations(times_taken, 2))
 

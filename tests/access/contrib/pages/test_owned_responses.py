@@ -5,7 +5,7 @@ from django_redis import get_redis_connection
 
 from tests.support import commands
 from tests.support.access import ANN, BOB
-from tests.support.page_polls import BEN, Poll, open_browser, press, read_text
+from tests.support.page_polls import BEN, Poll, open_browser, press, read_text, save
 from tests.support.pages import read_form
 from user_service.access.models import Scope
 from user_service.store import keys, users
@@ -13,12 +13,6 @@ from user_service.store import keys, users
 DORA, LAPTOP = "dora@example.org", "d" * 24
 NINE, TEN = "2030-01-07.09", "2030-01-07.10"
 HOURS = {"intervals": [{"date": "2030-01-07", "start": "09:00", "end": "10:00"}]}
-
-
-def save(browser, path, **fields):
-    page = browser.post(path, read_form(browser.get(path)) | fields, follow=True)
-    assert page.redirect_chain, read_text(page)
-    return page
 
 
 @pytest.fixture
@@ -188,3 +182,48 @@ def test_delete_user_leaves_the_response_of_a_guest_without_the_id(poll, phone, 
 
     assert user_id not in str(get_redis_connection().hgetall(keys.event(poll.id)))
     assert "Dora (you)" in read_text(open_browser(LAPTOP).get(poll.path))
+
+
+def test_delete_user_keeps_the_owners_of_other_responses(poll, phone, dora, bob, can_save):
+    save(open_browser(token=bob), poll.path, free=NINE)
+
+    assert commands.call("delete_user", BOB, "--yes").code == 0
+
+    assert poll.stored.get_participant("Bob").owner is None
+    assert can_save(dora)
+
+
+def test_rename_with_the_key_keeps_the_login(poll, phone, laptop, dora, can_save):
+    save(laptop, poll.path, name="Dee", sure="renamed")
+
+    assert can_save(dora, "Dee")
+
+
+def test_user_whom_a_program_has_named_keeps_her_hours_after_a_new_link(poll, root, bob, can_save):
+    poll.call("PUT", "/people/Bee", {"email": BOB}, key=root)
+    save(open_browser(token=bob), poll.path, free=NINE)
+
+    poll.call("POST", "/people/Bee/key")
+
+    assert can_save(bob, "Bee")
+
+
+def test_rename_and_new_link_hand_the_response_over(api_request, poll, phone, ann, dora, can_save):
+    poll.call("PUT", "/people/Dora", {"name": "Eve"})
+    confirmation = open_browser(token=ann).post(f"{poll.path}/people", {"renew": "Eve"})
+
+    poll.call("POST", "/people/Eve/key")
+
+    assert not can_save(dora, "Eve")
+    assert api_request("GET", f"/events/{poll.id}/people/Eve", dora).status_code == 401
+    assert "then belongs to no account" in read_text(confirmation)
+
+
+def test_week_asks_before_it_replaces_owned_hours_with_another_name(poll, phone, laptop):
+    save(laptop, poll.path, name="Eve", sure="renamed")
+
+    page = phone.post(poll.path, read_form(phone.get(poll.path)) | {"week": DORA})
+
+    assert "Are you Eve?" in read_text(page)
+    assert poll.stored.user_participants == []
+    assert 'name="person" value="Eve"' not in page.text  # "No" must not lead back to this response

@@ -1,14 +1,37 @@
 """Which days and meetings of an event suit a participant."""
 
+from datetime import date
 from zoneinfo import ZoneInfo
 
-from common.domain.intervals import Intervals, iter_whole_days, merge, subtract
-from common.domain.timezones import DAY_MINUTES
+from common.domain.intervals import Intervals, clip, iter_whole_days, merge, subtract
+from common.domain.timezones import DAY_MINUTES, get_timezone
 from user_service.contrib.events.models.event import Event
+from user_service.contrib.events.models.participant import Participant
+from user_service.contrib.events.models.times import hours_to_intervals
 
 # How far a participant's local day can reach beyond the window of an all-day event: the length of a day plus up to
 # 26 hours between UTC offsets, rounded up to whole days.
 _ALL_DAY_MARGIN = 3 * DAY_MINUTES
+
+
+def compute_missed_dates(event: Event, participant: Participant) -> set[date]:
+    """Return the dates that a participant has declined, and those whose meeting has time they saw and did not mark."""
+    missed = set(participant.absences if event.series else ())
+    if participant.is_user or event.poll is None or not (meetings := event.meetings):
+        return missed
+    (start, _), (_, end) = meetings[0], meetings[-1]
+    seen = hours_to_intervals(*participant.resolve_seen_hours(event.poll), start, end)
+    unmarked = subtract(seen, compute_marked_intervals(event, participant, start, end))
+    return missed | {day for day, slot in event.meetings_by_date.items() if clip(unmarked, *slot)}
+
+
+def compute_marked_intervals(event: Event, participant: Participant, start: int, end: int) -> Intervals:
+    """Return when a response with hours is available, even if only if needed, at least between `start` and `end`."""
+    lookup_range = get_lookup_range(event, start, end)
+    marked = hours_to_intervals(participant.hours, participant.timezone, *lookup_range)
+    if not event.is_all_day:
+        return marked
+    return get_free_days(event, marked, get_timezone(participant.timezone), lookup_range, needs_whole_day=False)
 
 
 def get_lookup_range(event: Event, start: int, end: int) -> tuple[int, int]:

@@ -20,6 +20,7 @@ from user_service.contrib.events.models import Event, EventAggregate, Participan
 from user_service.contrib.events.permissions import Credentials
 from user_service.contrib.events.services.attendance import set_absence, undo_decline
 from user_service.contrib.events.services.events import update_event
+from user_service.contrib.events.services.ownership import is_handover
 from user_service.contrib.events.services.participants import (
     is_removal_a_decline,
     remove_participant,
@@ -49,7 +50,7 @@ class ManageParticipantsView(ConfirmView):
             return HttpResponseRedirect(event_path(event_id))
         require_organizer(request, aggregate.event)
         if name := request.POST.get("renew"):
-            return self._renew_link(aggregate.event, name, credentials)
+            return self._renew_link(aggregate, name, credentials)
         update_event(event_id, {"required_people": request.POST.getlist("required")}, credentials)
         return HttpResponseRedirect(f"{event_path(event_id)}#people")
 
@@ -74,13 +75,18 @@ class ManageParticipantsView(ConfirmView):
         query = f"?{urlencode({'as': name})}" if is_guest else ""  # without scripts, the login would get the tab
         return HttpResponseRedirect(f"{event_path(event.id)}{query}#{anchor}")
 
-    def _renew_link(self, event: Event, name: str, credentials: Credentials) -> HttpResponse:
+    def _renew_link(self, aggregate: EventAggregate, name: str, credentials: Credentials) -> HttpResponse:
+        event, participant = aggregate.event, aggregate.get_participant(name)
         if not self.is_confirmed("renew"):
+            warning = ""
+            if participant and not participant.is_user and is_handover(event, participant):
+                warning = gettext("The answer then belongs to no account, and doesn’t prevent a double booking.")
             text = gettext("With it, %(name)s can answer on any device. The link that %(name)s has now stops working.")
             confirmation = Confirmation(
                 action="renew",
                 title=gettext("New link for %(name)s?") % {"name": name},
                 text=text % {"name": name},
+                warning=warning,
                 confirm_label=gettext("Make a new link"),
                 redirects=False,
             )

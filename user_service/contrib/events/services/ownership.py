@@ -1,0 +1,57 @@
+"""Apply the rules in `models/ownership.py` to a request, and look up the users that they need."""
+
+from dataclasses import replace
+
+from django.conf import settings
+
+from user_service.contrib.events.identifiers import hash_key
+from user_service.contrib.events.models import Event, Owner, Participant
+from user_service.contrib.events.models.ownership import HoursEdit, decide_owner, is_meant_for_another
+from user_service.contrib.events.permissions import Credentials
+from user_service.contrib.events.services.meetings import get_logged_in_user
+from user_service.exceptions import UnknownUser
+from user_service.store import users
+
+
+def get_next_owner(
+    event: Event, participant: Participant, name: str, credentials: Credentials, *, is_marked: bool
+) -> Owner | None:
+    """Return who owns the response once these credentials have saved it with hours, under `name`."""
+    if settings.IS_OPEN and participant.is_user:  # anyone can have chosen that week
+        return None
+    login = get_logged_in_user(credentials.caller)
+    if login and not login.id:  # early releases stored users without an id
+        login = users.get_and_ensure_id(login.email)
+    edit = HoursEdit(
+        name=name,
+        login=login,
+        is_marked=is_marked,
+        has_key=credentials.matches_key(participant.key_digest),
+        is_organizers_own=credentials.is_organizer(event) and event.has_organizer_key(participant),
+        week_user_name=_get_user_name(participant.email),
+    )
+    return decide_owner(participant, edit)
+
+
+def is_handover(event: Event, participant: Participant) -> bool:
+    """Return whether a new key takes the response's hours from their owner. A week stays its user's."""
+    if not participant.owner_id:
+        return False
+    return is_meant_for_another(event, participant, _get_user_name(participant.owner_email))
+
+
+def hand_over(participant: Participant) -> Participant:
+    """Return the participant without their owner, and without the owner's emails, whose links can decline."""
+    email = participant.owner_email
+    if email and (email == participant.notification_email or hash_key(email) == participant.unsubscribed_digest):
+        participant = replace(
+            participant, notification_email="", language="", unsubscribed_digest="", unsubscribed_at=None
+        )
+    return participant.with_owner(None)
+
+
+def _get_user_name(email: str) -> str:
+    try:
+        return users.get(email).name if email else ""
+    except UnknownUser:
+        return ""

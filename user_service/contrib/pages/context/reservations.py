@@ -1,0 +1,38 @@
+"""The notes with which the response form says that marked hours reserve no time."""
+
+from django.utils.translation import gettext
+
+from user_service.contrib.events.identifiers import to_participant_name
+from user_service.contrib.events.models import Event, Participant
+from user_service.contrib.events.permissions import Credentials
+from user_service.contrib.events.services.meetings import get_logged_in_user
+from user_service.contrib.events.services.ownership import get_next_owner
+
+_ANOTHER_NAME = "/"  # no participant can have it
+
+
+def format_hours_note(event: Event, participant: Participant | None, credentials: Credentials) -> str:
+    """Return the note for a form that offers or follows a week. It is empty if marked hours reserve time."""
+    login = get_logged_in_user(credentials.caller)
+    if participant is None and login:  # the form starts with the user's name
+        return ""
+    if participant and _would_reserve(event, participant, participant.name, credentials):
+        return "" if participant.reserves_time else gettext("Save this answer again to prevent a double booking.")
+    name = to_participant_name(login.name) if login else ""
+    if participant and name and _would_reserve(event, participant, name, credentials):
+        return gettext("Marked hours prevent a double booking only under the name %(name)s.") % {"name": name}
+    return gettext("Hours marked here don’t prevent a double booking.")
+
+
+def format_rename_note(event: Event, participant: Participant | None, credentials: Credentials) -> str:
+    """Return a warning if hours that reserve time would no longer do so under another name."""
+    if not (participant and participant.reserves_time):
+        return ""
+    if _would_reserve(event, participant, _ANOTHER_NAME, credentials):
+        return ""
+    return gettext("Under another name, marked hours don’t prevent a double booking.")
+
+
+def _would_reserve(event: Event, participant: Participant, name: str, credentials: Credentials) -> bool:
+    owner = get_next_owner(event, participant, name, credentials, is_marked=True)
+    return bool(owner and owner.email)
