@@ -101,4 +101,4 @@ def test_saved_week_has_a_new_version_and_an_ended_session_none(ann: str) -> Non
 def test_calendars_page_says_that_the_feed_has_no_polls(ann: str) -> None:
     page = open_browser(token=ann).get(f"/week/{ANN}/calendars")
 
-    assert "booked meetings, but no polls. Add each poll with the link on its own page" in page.text
+    assert "booked meetings, but no polls. A scheduled poll’s page offers a copy" in page.text
