@@ -66,3 +66,14 @@ def open_page(browser: Browser, system: System) -> Iterator[OpenPage]:
     for context in contexts:
         context.close()
     assert [error for collector in collectors for error in collector.errors] == []
+
+
+@pytest.fixture
+def caching_page(browser: Browser) -> Iterator[Page]:
+    """A page with the back/forward cache, which Playwright normally turns off."""
+    with browser.browser_type.launch(
+        executable_path=chromium.path(),
+        args=[*chromium.OPTIONS, "--enable-bfcache"],
+        ignore_default_args=["--disable-back-forward-cache"],
+    ) as caching_browser:
+        yield caching_browser.new_page(locale="en-GB", timezone_id=TIMEZONE)

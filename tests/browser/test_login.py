@@ -12,7 +12,7 @@ import requests
 from playwright.sync_api import Browser, Page, expect
 
 from common.api import authentication
-from tests.support import chromium, commands
+from tests.support import commands
 from tests.support.access import auth_headers
 from tests.support.accessibility import assert_accessible
 from tests.support.browser import OpenPage, weekly_interval
@@ -236,17 +236,6 @@ def test_sharing_is_set_on_the_week_page(has_script: bool, system: System, token
     page.get_by_role("button", name="Save", exact=True).click()
     expect(page.get_by_text("Who can see when I’m free Everyone who has logged in", exact=True)).to_be_visible()
     assert get_json(system, f"/users/{ANN}/sharing", token) == {"rule": "everyone", "people": []}
-
-
-@pytest.fixture
-def caching_page(browser: Browser) -> Iterator[Page]:
-    """A page with the back/forward cache, which Playwright normally turns off."""
-    with browser.browser_type.launch(
-        executable_path=chromium.path(),
-        args=[*chromium.OPTIONS, "--enable-bfcache"],
-        ignore_default_args=["--disable-back-forward-cache"],
-    ) as caching_browser:
-        yield caching_browser.new_page(locale="en-GB")
 
 
 def log_out_and_go_back(page: Page, system: System, *, forgets_events: bool = False) -> str:

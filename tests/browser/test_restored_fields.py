@@ -1,6 +1,6 @@
 """After a reload or Back, a browser restores fields only into the form in which they were entered, never into a grid.
 
-Firefox and WebKit have their default settings. Chromium runs without its back/forward cache.
+Firefox and WebKit have their default settings. Chromium runs without its back/forward cache: see test_page_cache.py.
 """
 
 import json
@@ -13,7 +13,17 @@ import requests
 
 from tests.support import firefox, webkit
 from tests.support.browser import SWITCH_TAB, TIMEZONE
-from tests.support.browser_drivers import ChromiumVisitor, SeleniumVisitor, button, field, hour, link, text
+from tests.support.browser_drivers import (
+    ChromiumVisitor,
+    SeleniumVisitor,
+    button,
+    date_box,
+    field,
+    hour,
+    link,
+    text,
+    week_cell,
+)
 from tests.support.event_page import DAY, Event, at, now
 from tests.support.oauth_calendars import CLIENT, Google
 from tests.support.servers import HOST, ROOT, Service, eventually, free_port
@@ -88,14 +98,6 @@ def respond(visitor, url, day=TUESDAY):
     visitor.fill(field("Your name"), "Kim")
     visitor.click(hour("12 PM", day))
     visitor.wait_for(SAVED)
-
-
-def date_box(day):
-    return f"//input[@aria-label='{day:%A %-d %B}']"
-
-
-def week_cell(name):
-    return f"//td[@aria-label='{name}']"
 
 
 def open_edit_form(visitor, event):

@@ -5,12 +5,13 @@ is visible. A click on a link, or on the button of a form, also waits for the ne
 one is unloaded, and would run the next step on it.
 """
 
+import json
 from collections.abc import Iterator
 from contextlib import AbstractContextManager, contextmanager, nullcontext
 from datetime import date
 from typing import Any, Protocol
 
-from playwright.sync_api import Page
+from playwright.sync_api import Error, Page
 from selenium.common import JavascriptException
 from selenium.webdriver import ActionChains, Remote
 from selenium.webdriver.common.by import By
@@ -20,6 +21,7 @@ from selenium.webdriver.support.wait import WebDriverWait
 
 from tests.support.browser import SWITCH_TAB, TIMEOUT_MILLISECONDS, get_center
 from tests.support.event_page import DAY
+from tests.support.servers import eventually
 
 _NAVIGATES_SCRIPT = "(element) => element.matches('a[href], button:not([type=button])')"
 
@@ -79,6 +81,16 @@ def field(label: str) -> str:
 def hour(time: str, day: date = DAY) -> str:
     """Return the XPath of an hour in the grid of an event."""
     return f"//td[starts-with(@aria-label, '{day:%A %b %-d} {time}')]"
+
+
+def date_box(day: date) -> str:
+    """Return the XPath of a date in the form of a poll."""
+    return f"//input[@aria-label='{day:%A %-d %B}']"
+
+
+def week_cell(name: str) -> str:
+    """Return the XPath of an hour in *My week*."""
+    return f"//td[@aria-label='{name}']"
 
 
 def text(words: str) -> str:
@@ -200,3 +212,53 @@ class ChromiumVisitor:
         self.page.mouse.move(*get_center(self.page.locator(end)), steps=5)
         self.page.mouse.up()
         return str(self.page.evaluate("getSelection().toString()"))
+
+
+class CachingChromiumVisitor:
+    """The basic steps of a visitor, in Chromium with its back/forward cache.
+
+    Playwright loses track of a page that comes from that cache, so this finds elements through the DevTools protocol.
+    """
+
+    def __init__(self, page: Page) -> None:
+        self.page = page
+        self._session = page.context.new_cdp_session(page)
+
+    def open(self, url: str) -> None:
+        self.page.goto(url)
+
+    def back(self) -> None:
+        with self._await_next_page():
+            self.evaluate("history.back()")
+
+    def evaluate(self, expression: str) -> Any:
+        try:
+            reply = self._session.send("Runtime.evaluate", {"expression": expression, "returnByValue": True})
+        except Error:  # the page was unloaded meanwhile
+            return None
+        return None if "exceptionDetails" in reply else reply["result"].get("value")
+
+    def wait_for(self, xpath: str) -> None:
+        is_ready = "(element) => element.checkVisibility() && document.readyState === 'complete'"
+        eventually(lambda: self._call(is_ready, xpath), xpath)
+
+    def click(self, xpath: str) -> None:
+        self.wait_for(xpath)
+        self._call("(element) => element.scrollIntoView({ block: 'center' })", xpath)
+        box = self._call("(element) => element.getBoundingClientRect().toJSON()", xpath)
+        with self._await_next_page() if self._call(_NAVIGATES_SCRIPT, xpath) else nullcontext():
+            self.page.mouse.click(box["x"] + box["width"] / 2, box["y"] + box["height"] / 2)
+
+    def fill(self, xpath: str, text: str) -> None:
+        self.wait_for(xpath)
+        self._call("(element) => { element.focus(); element.select(); }", xpath)
+        self.page.keyboard.type(text)
+
+    def _call(self, function: str, xpath: str) -> Any:
+        return self.evaluate(f"({function})(document.evaluate({json.dumps(xpath)}, document).iterateNext())")
+
+    @contextmanager
+    def _await_next_page(self) -> Iterator[None]:
+        is_other_page = f"performance.timeOrigin !== {self.evaluate('performance.timeOrigin')}"
+        yield
+        eventually(lambda: self.evaluate(f"{is_other_page} && document.readyState === 'complete'"), "the next page")

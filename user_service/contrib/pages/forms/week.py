@@ -190,7 +190,8 @@ class WeekForm(SerializerForm):
         """
         changes = self._get_profile_data()
         sharing = self.cleaned_data.get("sharing")
-        keeps_default_rule = self.cleaned_data.get("is_default") and sharing == Sharing(settings.SHARING, ())
+        has_no_rule = self.cleaned_data.get("is_default") and stored.sharing is None  # an autosave may have stored one
+        keeps_default_rule = has_no_rule and sharing == Sharing(settings.SHARING, ())
         if sharing is not None and not keeps_default_rule:
             changes["sharing"] = sharing
         new_week = self._parse_week()

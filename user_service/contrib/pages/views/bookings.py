@@ -21,9 +21,9 @@ from user_service.access.permissions import get_caller
 from user_service.contrib.events import store as event_store
 from user_service.contrib.events.authentication import get_client_address
 from user_service.contrib.events.exceptions import NotFree
-from user_service.contrib.events.formatting import format_slot_value
+from user_service.contrib.events.formatting import format_api_slot, format_slot_value
 from user_service.contrib.events.identifiers import generate_key, is_key
-from user_service.contrib.events.models import EventAggregate
+from user_service.contrib.events.models import Event, EventAggregate
 from user_service.contrib.events.permissions import Credentials, RateLimit, check_can_create
 from user_service.contrib.events.serializers.details import PLACE_MAX_LENGTH, TITLE_MAX_LENGTH
 from user_service.contrib.events.services.rescheduling import BookingPreview, preview_booking
@@ -65,13 +65,15 @@ class BookingCreateView(PageView):
         if preview and not set(_get_skipped_values(preview)) <= set(request.POST.getlist("skip")):
             return self._render(booking, key, preview, status=HTTPStatus.CONFLICT)
         try:
-            services.save_booking(booking.with_event(preview.event) if preview else booking)
+            saved = services.save_booking(booking.with_event(preview.event) if preview else booking)
         except NotFree as exc:
             return self._render(booking, key, conflict=exc.page_message, status=exc.status_code)
-        response = HttpResponseRedirect(event_path(booking.event.id))
+        confirmation_url = _build_last_date_url(saved.event, booking.event)
+        response = HttpResponseRedirect(confirmation_url or event_path(booking.event.id))
         if not is_managed_by(booking.event, get_caller(request)):
             cookies.set_key(request, response, booking.event.id, key)
-        cookies.set_flash(request, response, booking.event.id, cookies.Flash.BOOKED)
+        if not confirmation_url:
+            cookies.set_flash(request, response, booking.event.id, cookies.Flash.BOOKED)
         return response
 
     def _build_booking(self, key: str, until: str = "") -> EventAggregate:
@@ -133,6 +135,14 @@ class BookingCreateView(PageView):
             "query_string": urlencode(find_query, doseq=True),
         }
         return self.render_to_response(context, status=status)
+
+
+def _build_last_date_url(stored: Event, submitted: Event) -> str | None:
+    """Return the confirmation of *Reschedule*, if the form was submitted again with another last date."""
+    if not (stored.slot and stored.series and submitted.series) or stored.series.until == submitted.series.until:
+        return None
+    query = {**format_api_slot(stored.slot, stored.tz), "until": submitted.series.until}
+    return f"{event_path(stored.id)}/reschedule?{urlencode(query)}"
 
 
 def _build_summary(booking: EventAggregate) -> MeetingSummary:

@@ -2,10 +2,41 @@
 
 // Submits each form with [data-send] in the background. If the server is unreachable or overloaded, the page stays open
 // with the visitor's input, so that it can be submitted again. [data-again] marks a form whose page is itself the
-// response to a POST.
+// response to a POST, and [data-creates] one that edits nothing stored.
 
 const RETRYABLE_STATUSES = [429, 502, 503, 504];
 const TIMEOUT_MILLISECONDS = 30_000;
+
+// After a save, Back can show the form from the back/forward cache, with its old initial values. The server would take a
+// correction for "unchanged", so such a page is loaded again. A form's confirmation has the same path, and counts too.
+
+const SAVE_KEY = `w2meet-saved ${location.pathname}`;
+const lastSaveAtLoad = getLastSave();
+let hasSavedHere = false; // for when storage is blocked
+
+function getLastSave() {
+  try {
+    return sessionStorage.getItem(SAVE_KEY);
+  } catch {
+    return null;
+  }
+}
+
+function recordSave() {
+  hasSavedHere = true;
+  try {
+    sessionStorage.setItem(SAVE_KEY, Date.now());
+  } catch (error) {
+    console.info(error);
+  }
+}
+
+addEventListener("pageshow", ({ persisted }) => {
+  if (!persisted || (!hasSavedHere && getLastSave() === lastSaveAtLoad)) return;
+  // The outdated form must neither warn of unsaved changes nor autosave them.
+  document.querySelector("[data-unsaved]")?.removeAttribute("data-unsaved");
+  replacePage(() => location.replace(location.pathname + location.search)); // a reload could repeat a POST
+});
 
 function formatRetryHint(response) {
   if (!response) return gettext("The server can’t be reached. Check your connection, then save again.");
@@ -51,7 +82,9 @@ function submitInBackground(form) {
     }).catch(() => null);
     if (response?.status === 204) {
       form.removeAttribute("data-unsaved");
-      followRedirect(form, new URL(response.headers.get("Location"), location));
+      const url = new URL(response.headers.get("Location"), location);
+      if (url.pathname !== "/login" && !form.hasAttribute("data-creates")) recordSave();
+      followRedirect(form, url);
     } else if (response && !RETRYABLE_STATUSES.includes(response.status)) {
       wasRejected = true;
       form.requestSubmit(submitter);

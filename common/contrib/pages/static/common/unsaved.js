@@ -18,7 +18,7 @@ for (const form of document.querySelectorAll("form[data-track]")) {
     if (statusElement) statusElement.textContent = isUnsaved ? gettext("Not saved yet") : "";
   };
   form.addEventListener("input", updateStatus);
-  addEventListener("pageshow", updateStatus);
+  addEventListener("pageshow", () => { if (!document.documentElement.hidden) updateStatus(); }); // see `replacePage`
 }
 
 let isLeavingBySubmit = false;

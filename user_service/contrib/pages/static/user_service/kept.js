@@ -57,6 +57,8 @@ async function autosave() {
   resetGrid();
   for (const element of form.querySelectorAll("[data-changed]")) element.removeAttribute("data-changed");
   for (const option of form.elements.timezone.options) option.defaultSelected = option.selected;
+  for (const radio of form.elements.rule ?? []) radio.defaultChecked = radio.checked;
+  for (const field of form.querySelectorAll("[type=text], textarea")) field.defaultValue = field.value;
   form.dispatchEvent(new Event("input"));
   draftNotice.hidden = true;
   undoNotice.hidden = submitted === savedByHand;
@@ -102,8 +104,8 @@ addEventListener("beforeunload", () => {
 document.addEventListener("visibilitychange", () => {
   if (!document.hidden) return sessionStorage.removeItem(draftKey);
   if (!form.hasAttribute("data-unsaved")) return;
+  if (hasChangedHours()) autosave(); // first, because storage may be blocked
   saveDraft({ isUnsaved: true });
-  if (hasChangedHours()) autosave();
 });
 
 restoreDraft();
