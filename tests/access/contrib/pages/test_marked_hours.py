@@ -9,7 +9,7 @@ import pytest
 
 from tests.support import commands
 from tests.support.access import ANN
-from tests.support.page_polls import SLOT, Poll, open_browser, press, read_text, save
+from tests.support.page_polls import BEN, SLOT, Poll, open_browser, press, read_text, save
 from tests.support.pages import read_form
 from tests.support.timezone_rules import use_rules
 from user_service.contrib.events import store
@@ -147,6 +147,28 @@ def test_repeated_intervals_with_a_token_stay_those_of_a_guest(new_poll, ann, re
     new_poll.schedule()
 
     assert reserved(ANN) == []
+
+
+def test_empty_form_with_another_name_adds_a_guest_beside_her(new_poll, dora):
+    form = read_form(open_browser(token=dora).get(new_poll.path))
+
+    for name in ("Dora", "Eve", "Dora"):
+        assert open_browser(token=dora).post(new_poll.path, form | {"name": name, "free": NINE}).status_code == 302
+
+    assert list(new_poll.stored.participants) == ["ben", "cleo", "dora", "eve"]
+
+
+def test_guest_is_not_advised_to_take_the_name_of_her_response(poll, dora):
+    assert "Hours marked here don’t" in read_text(open_browser(BEN, token=dora).get(poll.path))
+
+
+def test_organizer_who_corrects_her_name_answers_no_added_hours_for_her(poll, ann, reserved):
+    poll.call("PATCH", "", {"end": "13:00"})
+    poll.schedule(**at("12:00", "13:00"))
+
+    save(open_browser(token=ann), f"{poll.path}?person=Dora", name="Dora M.", sure="renamed")
+
+    assert reserved() == ["01-07T12:00"]
 
 
 def test_program_with_her_token_adds_a_guest_beside_her(poll, dora):

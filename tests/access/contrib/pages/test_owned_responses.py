@@ -227,3 +227,21 @@ def test_week_asks_before_it_replaces_owned_hours_with_another_name(poll, phone,
     assert "Are you Eve?" in read_text(page)
     assert poll.stored.user_participants == []
     assert 'name="person" value="Eve"' not in page.text  # "No" must not lead back to this response
+
+
+def test_new_link_hands_over_the_hours_of_the_organizer_before_a_rename(poll, ann):
+    browser = open_browser(token=ann)
+    save(browser, poll.path, week=ANN)
+    save(browser, poll.path, free=NINE)
+
+    poll.call("POST", "/people/Ann/key")
+
+    assert "Ann (you)" not in read_text(browser.get(poll.path))
+
+
+def test_new_link_says_that_a_renamed_week_is_not_handed_over(poll, ann):
+    poll.call("PUT", "/people/Dora", {"name": "Eve"})
+
+    confirmation = open_browser(token=ann).post(f"{poll.path}/people", {"renew": "Eve"})
+
+    assert "change its hours first" in read_text(confirmation)

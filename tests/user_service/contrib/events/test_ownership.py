@@ -45,6 +45,7 @@ CASES = {
     "her week, after the logout": (WEEK, "Dora", LOGGED_OUT, PRESUMED),
     "her week, under another name": (WEEK, "Eve", LAPTOP, None),
     "her week, without the key": (WEEK, "Dee", PHONE, HERS),
+    "her week, in her own poll": (WEEK, "Dee", AS_ORGANIZER, HERS),
     "her week, by the organizer": (WEEK, "Dora", ORGANIZER_BOB, HERS),
     "her week, after her own hours": (WEEK.with_owner(HERS), "Dee", LAPTOP, HERS),
     "a certain owner outlasts a rename": (OWNED, "Dee", LAPTOP, HERS),

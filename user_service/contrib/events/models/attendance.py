@@ -3,7 +3,7 @@
 from datetime import date
 from zoneinfo import ZoneInfo
 
-from common.domain.intervals import Intervals, clip, iter_whole_days, merge, subtract
+from common.domain.intervals import Intervals, clip, intersect, iter_whole_days, merge, subtract
 from common.domain.timezones import DAY_MINUTES, get_timezone
 from user_service.contrib.events.models.event import Event
 from user_service.contrib.events.models.participant import Participant
@@ -21,7 +21,7 @@ def compute_missed_dates(event: Event, participant: Participant) -> set[date]:
         return missed
     (start, _), (_, end) = meetings[0], meetings[-1]
     seen = hours_to_intervals(*participant.resolve_seen_hours(event.poll), start, end)
-    unmarked = subtract(seen, compute_marked_intervals(event, participant, start, end))
+    unmarked = subtract(intersect(meetings, seen), compute_marked_intervals(event, participant, start, end))
     return missed | {day for day, slot in event.meetings_by_date.items() if clip(unmarked, *slot)}
 
 

@@ -8,7 +8,6 @@ under that name first. An owner who is known only by the name is therefore *pres
 from dataclasses import dataclass
 
 from user_service.contrib.events.identifiers import normalize_name, to_participant_name
-from user_service.contrib.events.models.event import Event
 from user_service.contrib.events.models.participant import Owner, Participant
 from user_service.models import User
 
@@ -37,7 +36,7 @@ class HoursEdit:
 def decide_owner(participant: Participant, edit: HoursEdit) -> Owner | None:
     """Return who owns the participant's response after the edit, or None if it is a guest's."""
     owner, login = participant.owner, edit.login
-    # Only this visitor can be a guest, and keeps the response without the owner's login.
+    # A guest who began under the user's name has the key. Ending the tie would lock out a visitor without it.
     is_key_holder = edit.has_key or edit.is_organizers_own
     is_renamed = normalize_name(edit.name) != normalize_name(participant.name)
 
@@ -57,12 +56,6 @@ def decide_owner(participant: Participant, edit: HoursEdit) -> Owner | None:
     if is_claimed and (owner is None or owner.is_presumed):
         return Owner(login.id, login.email, is_presumed=True)
     return owner
-
-
-def is_meant_for_another(event: Event, participant: Participant, owner_name: str) -> bool:
-    """Return whether an owned response has got someone else's name, by a rename or in the organizer's own form."""
-    is_organizers_own = event.has_organizer_key(participant) and participant.owner_id == event.creator_id
-    return (bool(participant.former_name) or is_organizers_own) and not is_user_name(participant.name, owner_name)
 
 
 def is_user_name(name: str, user_name: str) -> bool:

@@ -6,7 +6,7 @@ from django.conf import settings
 
 from user_service.contrib.events.identifiers import hash_key
 from user_service.contrib.events.models import Event, Owner, Participant
-from user_service.contrib.events.models.ownership import HoursEdit, decide_owner, is_meant_for_another
+from user_service.contrib.events.models.ownership import HoursEdit, decide_owner, is_user_name
 from user_service.contrib.events.permissions import Credentials
 from user_service.contrib.events.services.meetings import get_logged_in_user
 from user_service.exceptions import UnknownUser
@@ -34,16 +34,23 @@ def get_next_owner(
 
 
 def is_handover(event: Event, participant: Participant) -> bool:
-    """Return whether a new key takes the response's hours from their owner. A week stays its user's."""
-    if not participant.owner_id:
+    """Return whether a new key for this response is meant for someone else than its owner."""
+    owner = participant.owner
+    if owner is None:
         return False
-    return is_meant_for_another(event, participant, _get_user_name(participant.owner_email))
+    if event.has_organizer_key(participant) and owner.id == event.creator_id:  # the organizer needs no key
+        return True
+    return bool(participant.former_name) and not is_user_name(participant.name, _get_user_name(owner.email))
 
 
 def hand_over(participant: Participant) -> Participant:
-    """Return the participant without their owner, and without the owner's emails, whose links can decline."""
+    """Return the participant without their owner, and without the owner's emails, whose links can decline.
+
+    A week stays its user's until hours replace it: the response would otherwise lose its availability.
+    """
     email = participant.owner_email
-    if email and (email == participant.notification_email or hash_key(email) == participant.unsubscribed_digest):
+    has_owners_address = email == participant.notification_email or hash_key(email) == participant.unsubscribed_digest
+    if email and has_owners_address and not participant.is_user:
         participant = replace(
             participant, notification_email="", language="", unsubscribed_digest="", unsubscribed_at=None
         )

@@ -3,23 +3,22 @@
 from django.utils.translation import gettext
 
 from user_service.contrib.events.identifiers import to_participant_name
-from user_service.contrib.events.models import Event, Participant
+from user_service.contrib.events.models import Event, EventAggregate, Participant
 from user_service.contrib.events.permissions import Credentials
 from user_service.contrib.events.services.meetings import get_logged_in_user
 from user_service.contrib.events.services.ownership import get_next_owner
 
-_ANOTHER_NAME = "/"  # no participant can have it
 
-
-def format_hours_note(event: Event, participant: Participant | None, credentials: Credentials) -> str:
+def format_hours_note(aggregate: EventAggregate, participant: Participant | None, credentials: Credentials) -> str:
     """Return the note for a form that offers or follows a week. It is empty if marked hours reserve time."""
-    login = get_logged_in_user(credentials.caller)
+    event, login = aggregate.event, get_logged_in_user(credentials.caller)
     if participant is None and login:  # the form starts with the user's name
         return ""
     if participant and _would_reserve(event, participant, participant.name, credentials):
         return "" if participant.reserves_time else gettext("Save this answer again to prevent a double booking.")
     name = to_participant_name(login.name) if login else ""
-    if participant and name and _would_reserve(event, participant, name, credentials):
+    is_name_free = name and not aggregate.get_participant(name)
+    if participant and is_name_free and _would_reserve(event, participant, name, credentials):
         return gettext("Marked hours prevent a double booking only under the name %(name)s.") % {"name": name}
     return gettext("Hours marked here don’t prevent a double booking.")
 
@@ -28,7 +27,8 @@ def format_rename_note(event: Event, participant: Participant | None, credential
     """Return a warning if hours that reserve time would no longer do so under another name."""
     if not (participant and participant.reserves_time):
         return ""
-    if _would_reserve(event, participant, _ANOTHER_NAME, credentials):
+    another_name = f"Not {participant.name}"
+    if _would_reserve(event, participant, another_name, credentials):
         return ""
     return gettext("Under another name, marked hours don’t prevent a double booking.")
 

@@ -78,15 +78,12 @@ class ManageParticipantsView(ConfirmView):
     def _renew_link(self, aggregate: EventAggregate, name: str, credentials: Credentials) -> HttpResponse:
         event, participant = aggregate.event, aggregate.get_participant(name)
         if not self.is_confirmed("renew"):
-            warning = ""
-            if participant and not participant.is_user and is_handover(event, participant):
-                warning = gettext("The answer then belongs to no account, and doesn’t prevent a double booking.")
             text = gettext("With it, %(name)s can answer on any device. The link that %(name)s has now stops working.")
             confirmation = Confirmation(
                 action="renew",
                 title=gettext("New link for %(name)s?") % {"name": name},
                 text=text % {"name": name},
-                warning=warning,
+                warning=_format_handover_warning(event, participant),
                 confirm_label=gettext("Make a new link"),
                 redirects=False,
             )
@@ -96,6 +93,14 @@ class ManageParticipantsView(ConfirmView):
         personal_link = f"{build_event_url(event, self.request)}#{key}"
         context = {"name": name, "personal_link": personal_link, "back_url": self.get_back_url()}
         return render(self.request, "user_service/event_renewed_link.html", context)
+
+
+def _format_handover_warning(event: Event, participant: Participant | None) -> str:
+    if not (participant and is_handover(event, participant)):
+        return ""
+    if participant.is_user:
+        return gettext("This answer follows a user’s week. To hand it over to someone else, change its hours first.")
+    return gettext("The answer then belongs to no account, and doesn’t prevent a double booking.")
 
 
 def _build_removal_confirmation(
