@@ -434,3 +434,22 @@ def test_reloaded_search_form_matches_its_results(visitor, system, bob, service,
     visitor.reload()
 
     assert read_form(visitor) == searched
+
+
+@extended
+@in_firefox_and_chromium
+def test_booking_form_corrects_its_own_series_after_back(visitor, system, bob):
+    slot = {"start": f"{MONDAY}T10:00:00", "end": f"{MONDAY}T11:00:00", "timezone": TIMEZONE, "repeat": "weekly"}
+    first, corrected = (str(MONDAY + timedelta(weeks=weeks)) for weeks in (4, 2))
+    visitor.open(f"{system.users}/event/book?{urlencode({'attendees': bob, 'until': first, **slot})}")
+    visitor.fill(field("Title"), "Tea")
+    visitor.click(button("Book series"))
+    url = system.users + visitor.evaluate("location.pathname").replace("/event/", "/events/")
+
+    visitor.back()
+    assert read_form(visitor)["title"] == ["Tea"]
+    visitor.evaluate(f"document.getElementById('until').value = '{corrected}'")
+    visitor.click(button("Book series"))
+    visitor.click(button("Reschedule"))
+
+    assert requests.get(url, timeout=30).json()["series"]["until"] == corrected
