@@ -12,7 +12,7 @@ from tests.support.access import ANN
 from tests.support.page_polls import BEN, SLOT, Poll, open_browser, press, read_text, save
 from tests.support.pages import read_form
 from tests.support.timezone_rules import use_rules
-from user_service.contrib.events import store
+from user_service.contrib.events import store, tasks
 from user_service.store import locks, users
 
 DORA, LAPTOP = "dora@example.org", "d" * 24
@@ -97,25 +97,25 @@ def test_organizer_is_reserved_until_a_guest_renames_her_response(new_poll, ann,
 
 
 def test_rename_by_a_guest_is_announced_and_ends_the_tie(poll, laptop, dora, reserved):
-    assert "Under another name, marked hours don’t" in read_text(laptop.get(poll.path))
-    assert "double booking" not in read_text(open_browser(token=dora).get(poll.path))
+    assert "Under another name, marked hours are a guest’s" in read_text(laptop.get(poll.path))
+    assert "reserve" not in read_text(open_browser(token=dora).get(poll.path))
 
     page = save(laptop, poll.path, name="Eve", sure="renamed")
 
-    assert "only under the name Dora." in read_text(page)
+    assert "for Dora only under that name." in read_text(page)
     assert "Eve (you)" not in read_text(open_browser(token=dora).get(poll.path))
     poll.schedule()
     assert reserved() == []
 
 
 def test_week_under_another_name_warns_before_a_tap(new_poll, laptop):
-    assert "double booking" not in read_text(laptop.get(new_poll.path))
-    assert "only under the name Dora." in read_text(save(laptop, new_poll.path, name="Dee", week=DORA))
+    assert "reserve" not in read_text(laptop.get(new_poll.path))
+    assert "for Dora only under that name." in read_text(save(laptop, new_poll.path, name="Dee", week=DORA))
 
 
 def test_open_access_says_that_hours_reserve_nothing(new_poll, dora, settings, reserved):
     settings.IS_OPEN = True
-    browser, note = open_browser(LAPTOP), "Hours marked here don’t prevent a double booking."
+    browser, note = open_browser(LAPTOP), "Hours marked here don’t reserve the meeting’s time."
     assert note not in read_text(browser.get(new_poll.path))
     browser.cookies["w2meet_email"] = DORA
 
@@ -383,7 +383,7 @@ def test_reservations_follow_new_time_zone_rules(api_request, ann, laptop, reser
     poll.schedule(**SERIES)
 
     with use_rules({"Europe/Berlin": "Europe/Helsinki"}):
-        poll.call("PATCH", "", {"title": "Brunch"})
+        tasks.apply_timezone_rules(should_continue=lambda: True)
         assert reserved() == ["01-07T08:00", "01-14T08:00", "01-21T08:00"]
         assert commands.call("run_worker", "--once").code == 0
         assert len(reserved()) == 3

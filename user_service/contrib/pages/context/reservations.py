@@ -15,12 +15,16 @@ def format_hours_note(aggregate: EventAggregate, participant: Participant | None
     if participant is None and login:  # the form starts with the user's name
         return ""
     if participant and _would_reserve(event, participant, participant.name, credentials):
-        return "" if participant.reserves_time else gettext("Save this answer again to prevent a double booking.")
+        return (
+            ""
+            if participant.reserves_time
+            else gettext("Save this answer again, so that the meeting reserves your time.")
+        )
     name = to_participant_name(login.name) if login else ""
     is_name_free = name and not aggregate.get_participant(name)
     if participant and is_name_free and _would_reserve(event, participant, name, credentials):
-        return gettext("Marked hours prevent a double booking only under the name %(name)s.") % {"name": name}
-    return gettext("Hours marked here don’t prevent a double booking.")
+        return gettext("Marked hours reserve time for %(name)s only under that name.") % {"name": name}
+    return gettext("Hours marked here don’t reserve the meeting’s time.")
 
 
 def format_rename_note(event: Event, participant: Participant | None, credentials: Credentials) -> str:
@@ -30,7 +34,7 @@ def format_rename_note(event: Event, participant: Participant | None, credential
     another_name = f"Not {participant.name}"
     if _would_reserve(event, participant, another_name, credentials):
         return ""
-    return gettext("Under another name, marked hours don’t prevent a double booking.")
+    return gettext("Under another name, marked hours are a guest’s, and reserve no time.")
 
 
 def _would_reserve(event: Event, participant: Participant, name: str, credentials: Credentials) -> bool:

@@ -100,7 +100,7 @@ def _format_handover_warning(event: Event, participant: Participant | None) -> s
         return ""
     if participant.is_user:
         return gettext("This answer follows a user’s week. To hand it over to someone else, change its hours first.")
-    return gettext("The answer then belongs to no account, and doesn’t prevent a double booking.")
+    return gettext("The answer then belongs to no account: its owner loses it, and it no longer reserves their time.")
 
 
 def _build_removal_confirmation(
