@@ -166,7 +166,8 @@ def test_organizer_who_corrects_her_name_answers_no_added_hours_for_her(poll, an
     poll.call("PATCH", "", {"end": "13:00"})
     poll.schedule(**at("12:00", "13:00"))
 
-    save(open_browser(token=ann), f"{poll.path}?person=Dora", name="Dora M.", sure="renamed")
+    save(open_browser(token=ann), f"{poll.path}?person=Dora", name="Dee", sure="renamed")
+    save(open_browser(token=ann), f"{poll.path}?person=Dee")
 
     assert reserved() == ["01-07T12:00"]
 
