@@ -15,11 +15,9 @@ def format_hours_note(aggregate: EventAggregate, participant: Participant | None
     if participant is None and login:  # the form starts with the user's name
         return ""
     if participant and _would_reserve(event, participant, participant.name, credentials):
-        return (
-            ""
-            if participant.reserves_time
-            else gettext("Save this answer again, so that the meeting reserves your time.")
-        )
+        if participant.reserves_time:
+            return ""
+        return gettext("Save this answer again, so that the meeting reserves your time.")
     name = to_participant_name(login.name) if login else ""
     is_name_free = name and not aggregate.get_participant(name)
     if participant and is_name_free and _would_reserve(event, participant, name, credentials):
