@@ -172,6 +172,34 @@ def test_organizer_who_corrects_her_name_answers_no_added_hours_for_her(poll, an
     assert reserved() == ["01-07T12:00"]
 
 
+def test_added_hours_that_she_saves_unmarked_reserve_nothing(poll, laptop, reserved):
+    poll.call("PATCH", "", {"end": "13:00"})
+
+    save(laptop, poll.path)
+
+    poll.schedule(**at("12:00", "13:00"))
+    assert reserved() == []
+
+
+def test_organizer_who_saves_untouched_hours_answers_added_hours_for_a_guest(new_poll, ann):
+    save(open_browser(LAPTOP), new_poll.path, name="Eve", free=NINE)
+    new_poll.call("PATCH", "", {"end": "13:00"})
+
+    save(open_browser(token=ann), f"{new_poll.path}?person=Eve")
+
+    stored = new_poll.stored
+    seen_hours, _ = stored.get_participant("Eve").resolve_seen_hours(stored.event.poll)
+    assert seen_hours == stored.event.poll.hours
+
+
+def test_program_of_the_organizer_clears_her_hours_with_a_form_without_cells(poll, ann, reserved):
+    poll.schedule()
+
+    open_browser(token=ann).post(f"{poll.path}?person=Dora", {"name": "Dora", "before": "Dora", "timezone": "UTC"})
+
+    assert reserved() == []
+
+
 def test_program_with_her_token_adds_a_guest_beside_her(poll, dora):
     poll.call("PUT", "/people/Eve", {"name": "Eve", "intervals": []}, dora)
 
