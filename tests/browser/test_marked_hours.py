@@ -1,17 +1,18 @@
-"""Dora marks her hours on her laptop, changes them on her phone, and then cannot be booked during the meeting."""
+"""Dora is logged in, and marks her hours in a poll."""
 
 from contextlib import ExitStack
-from urllib.parse import urlencode
+from urllib.parse import urlencode, urljoin
+from uuid import uuid4
 
 import pytest
 import requests
 
 from tests.support import commands, factories, firefox
 from tests.support.access import auth_headers
-from tests.support.browser import TIMEZONE
+from tests.support.browser import SWITCH_TAB, TIMEZONE
 from tests.support.browser_drivers import ChromiumVisitor, SeleniumVisitor, button, field, hour, text
 from tests.support.event_page import DAY, Event, at
-from tests.support.servers import Service
+from tests.support.servers import Service, eventually
 
 pytestmark = pytest.mark.extended
 
@@ -30,29 +31,70 @@ def open_device(request, browser):
         yield open_device
 
 
-def test_hours_follow_her_to_her_phone_and_prevent_a_booking(system, open_device):
-    dora = factories.create_user(system.users, "dora", f"{DAY:%A} 09-17".lower(), timezone=TIMEZONE)
-    token = commands.run("user_service", "create_token", dora, REDIS_URL=system.redis_url).out.strip()
+@pytest.fixture
+def dora(system):
+    email = factories.create_user(system.users, "dora", f"{DAY:%A} 09-17".lower(), timezone=TIMEZONE)
+    yield email
+    requests.delete(f"{system.users}/users/{email}", timeout=30)
+
+
+@pytest.fixture
+def token(system, dora):
+    return commands.run("user_service", "create_token", dora, REDIS_URL=system.redis_url).out.strip()
+
+
+@pytest.fixture
+def users(system):
+    with Service("user-service", REDIS_URL=system.redis_url, ACCESS="token") as service:
+        yield service
+
+
+def build_slot(start, end):
+    return {"start": at(DAY, start).isoformat(), "end": at(DAY, end).isoformat()}
+
+
+def mark_hour(device, url, token, time):
+    device.open(urljoin(url, "/login"))
+    device.fill(field("Token"), token)
+    device.click(button("Log in"))
+    device.open(url)
+    device.click(hour(time))
+    device.wait_for(SAVED)
+
+
+def test_hours_follow_her_to_her_phone_and_prevent_a_booking(system, users, dora, token, open_device):
     event, laptop, phone = Event(system), open_device(), open_device()
-    slot = {"start": at(DAY, "10:00").isoformat(), "end": at(DAY, "11:00").isoformat()}
-    with Service("user-service", REDIS_URL=system.redis_url, ACCESS="token") as users, ExitStack() as cleanup:
-        cleanup.callback(requests.delete, f"{system.users}/users/{dora}", timeout=30)
-        for device, time in [(laptop, "9 AM"), (phone, "10 AM")]:
-            device.open(f"{users.url}/login")
-            device.fill(field("Token"), token)
-            device.click(button("Log in"))
-            device.open(event.link.replace(system.users, users.url))
-            device.click(hour(time))
-            device.wait_for(SAVED)
-        assert event.hours("Dora") == ["09:00-11:00"]
-        laptop.fill(field("Your name"), "Eve")
-        laptop.click("//h1")
-        laptop.wait_for(text("Under another name, marked hours"))
+    slot = build_slot("10:00", "11:00")
+    for device, time in [(laptop, "9 AM"), (phone, "10 AM")]:
+        mark_hour(device, event.link.replace(system.users, users.url), token, time)
+    assert event.hours("Dora") == ["09:00-11:00"]
+    laptop.fill(field("Your name"), "Eve")
+    laptop.click("//h1")
+    laptop.wait_for(text("Under another name, marked hours"))
 
-        event.call("PUT", "/slot", **slot)
-        phone.open(f"{users.url}/event/book?{urlencode({'attendees': dora, **slot})}")
-        phone.click(button("Book"))
+    event.call("PUT", "/slot", **slot)
+    phone.open(f"{users.url}/event/book?{urlencode({'attendees': dora, **slot})}")
+    phone.click(button("Book"))
 
-        phone.wait_for("//*[@role='alert'][contains(., 'Dora')]")
-        meetings = requests.get(f"{users.url}/users/{dora}/meetings", headers=auth_headers(token), timeout=30).json()
-        assert [meeting["title"] for meeting in meetings["results"]] == ["Team lunch"]
+    phone.wait_for("//*[@role='alert'][contains(., 'Dora')]")
+    meetings = requests.get(f"{users.url}/users/{dora}/meetings", headers=auth_headers(token), timeout=30).json()
+    assert [meeting["title"] for meeting in meetings["results"]] == ["Team lunch"]
+
+
+def test_open_page_follows_her_reservations(system, users, dora, token, open_device):
+    event, laptop = Event(system), open_device()
+    booking, slot = f"{system.users}/bookings/{uuid4()}", build_slot("09:00", "10:00")
+    mark_hour(laptop, event.link.replace(system.users, users.url), token, "9 AM")
+    requests.put(booking, json={"title": "Interview", "attendees": [dora], **slot}, timeout=30).raise_for_status()
+
+    def wait_for_notice(words):
+        script = "document.getElementById('reservations')?.textContent ?? 'none'"
+        laptop.evaluate(SWITCH_TAB)
+        eventually(lambda: words in laptop.evaluate(script), f"the notice: {words}")
+
+    event.call("PUT", "/slot", **slot)
+    wait_for_notice("overlaps another")
+    requests.delete(booking, timeout=30).raise_for_status()  # the poll keeps its ETag
+    wait_for_notice("none")
+    event.call("PUT", "/slot", **build_slot("09:00", "10:15"))
+    wait_for_notice("isn’t reserved")

@@ -21,6 +21,7 @@ One request gets the slot, and there is no deadlock.
 import time
 from collections.abc import Callable, Collection, Mapping, Sequence
 from contextlib import suppress
+from dataclasses import dataclass
 from functools import partial
 
 from common.api.exceptions import ServiceUnavailable
@@ -50,6 +51,25 @@ from user_service.store.users import MAX_ATTEMPTS
 # How often and how long to wait for a competing request to back off.
 _MAX_POLLS = 40
 _POLL_SECONDS = 0.05
+
+
+@dataclass(frozen=True, slots=True)
+class UserReservations:
+    """The confirmed reservations of a user that are not over. Show what follows from them to that user alone."""
+
+    user: User
+    reservations: Sequence[Reservation]
+
+    def get_reserved_slot(self, event: Event, meeting: Slot) -> Slot | None:
+        """Return the time that a meeting reserves, if any. A whole day may still be in the user's former time zone."""
+        local_slot = event.localize_slot(meeting, self.user.timezone)
+        own_slots = (each.slot for each in self.reservations if each.event_id == event.id)
+        return next((slot for slot in own_slots if local_slot in (slot, _shift(slot, event, self.user))), None)
+
+    def has_overlap(self, event: Event, meeting: Slot) -> bool:
+        """Return whether another event reserves any time of this meeting."""
+        start, end = self.get_reserved_slot(event, meeting) or event.localize_slot(meeting, self.user.timezone)
+        return any(each.event_id != event.id and each.start < end and each.end > start for each in self.reservations)
 
 
 def sync_reservations(event_id: str, extra_emails: Collection[str] = ()) -> None:
@@ -106,6 +126,14 @@ def hold_reservations(
         raise
     sync_reservations(event_id)
     return aggregate
+
+
+def get_user_reservations(user: User) -> UserReservations:
+    calendar = calendar_store.get_reservations_calendars([user.email]).get(user.email)
+    stored = decode_reservations(calendar.reservations) if calendar else []
+    now = current_minute()
+    upcoming = [each for each in stored if each.state is ReservationState.CONFIRMED and each.end > now]
+    return UserReservations(user, upcoming)
 
 
 def get_reserved_starts(emails: Sequence[str], start: int, end: int) -> dict[str, list[int]]:

@@ -1,12 +1,53 @@
-"""The notes with which the response form says that marked hours reserve no time."""
+"""The notes on what marked hours reserve: in the response form, and once the poll is scheduled."""
+
+from collections.abc import Sequence
+from datetime import datetime
+from typing import NamedTuple
+from zoneinfo import ZoneInfo
 
 from django.utils.translation import gettext
 
+from common.domain.timezones import to_local
+from common.web.formatting import format_day
+from user_service.contrib.events.formatting import format_truncated_list
 from user_service.contrib.events.identifiers import to_participant_name
-from user_service.contrib.events.models import Event, EventAggregate, Participant
+from user_service.contrib.events.models import Event, EventAggregate, Participant, Slot
+from user_service.contrib.events.models.changes import get_attended_meetings
 from user_service.contrib.events.permissions import Credentials
 from user_service.contrib.events.services.meetings import get_logged_in_user
 from user_service.contrib.events.services.ownership import get_next_owner
+from user_service.contrib.events.services.reservations import get_user_reservations
+from user_service.contrib.pages.paths import overrides_path
+
+
+class ReservationNotice(NamedTuple):
+    """The dates on which a poll takes the time of a user who marked hours twice, and those on which it takes none."""
+
+    overlapping_dates: str
+    unreserved_dates: str
+    overrides_path: str
+
+
+def build_reservation_notice(
+    aggregate: EventAggregate, participant: Participant | None, credentials: Credentials, tz: ZoneInfo, now: datetime
+) -> ReservationNotice | None:
+    """Return the notice, if any, for the owner of the participant's hours.
+
+    It reveals the owner's other meetings, so it needs their login: the response's key is not enough.
+    """
+    if participant is None or participant.is_user:
+        return None
+    meetings = get_attended_meetings(aggregate, participant, now)
+    is_owner = Credentials(caller=credentials.caller).is_participant(participant)
+    user = get_logged_in_user(credentials.caller) if meetings and is_owner else None
+    if user is None:
+        return None
+    event, reservations = aggregate.event, get_user_reservations(user)
+    overlapping = [meeting for meeting in meetings if reservations.has_overlap(event, meeting)]
+    unreserved = [meeting for meeting in meetings if reservations.get_reserved_slot(event, meeting) is None]
+    if not (overlapping or unreserved):
+        return None
+    return ReservationNotice(_format_dates(overlapping, tz), _format_dates(unreserved, tz), overrides_path(user.email))
 
 
 def format_hours_note(aggregate: EventAggregate, participant: Participant | None, credentials: Credentials) -> str:
@@ -38,3 +79,7 @@ def format_rename_note(event: Event, participant: Participant | None, credential
 def _would_reserve(event: Event, participant: Participant, name: str, credentials: Credentials) -> bool:
     owner = get_next_owner(event, participant, name, credentials, is_marked=True)
     return bool(owner and owner.email)
+
+
+def _format_dates(meetings: Sequence[Slot], tz: ZoneInfo) -> str:
+    return format_truncated_list([format_day(to_local(start, tz)) for start, _ in meetings]) if meetings else ""

@@ -49,12 +49,14 @@ function replaceSection(newSection) {
   if (newSection.contains(focused)) focused.focus({ preventScroll: true });
 }
 
-/** Reloads the live sections if the event's ETag has changed. */
+/** Reloads the live sections if the event's ETag has changed, or if they have a notice that the ETag does not cover. */
 async function refresh() {
   if (document.hidden) return;
   const eventResponse = await fetch(eventData.source, { headers: { Accept: "application/json" } }).catch(() => null);
   const version = eventResponse?.ok && eventResponse.headers.get("ETag").replace("W/", "");
-  if (!version || version === eventData.version) return;
+  const hasChanged = version !== eventData.version;
+  // Reservations are written after their event, and other meetings change them too.
+  if (!version || !(hasChanged || document.getElementById("reservations"))) return;
 
   const requestedAt = performance.now();
   const requestedName = getTabName();
@@ -75,7 +77,7 @@ async function refresh() {
   updateResponseForm?.(newPage.getElementById("answer"), requestedAt);
   scrollBy(0, getGridTop() - previousGridTop); // keep the grid under the pointer
   document.dispatchEvent(new Event("sectionsreplaced"));
-  if (idleSections.some(({ id }) => id === "group")) renderGroup();
+  if (hasChanged && idleSections.some(({ id }) => id === "group")) renderGroup();
 }
 
 const getScheduleFields = () => [...document.querySelectorAll("#agree [data-kept] :is(input, select)")];
