@@ -4,6 +4,7 @@ from datetime import date
 from urllib.parse import urlencode
 from zoneinfo import ZoneInfo
 
+from django.conf import settings
 from django.http import HttpRequest, HttpResponse, HttpResponseRedirect
 from django.shortcuts import render
 from django.utils import timezone
@@ -197,6 +198,8 @@ def _validate_personal_link(aggregate: EventAggregate, link: str, tz: ZoneInfo) 
             "This is the link for everyone. You find your personal link on the device with which you "
             "created the poll or answered, at the end of the poll’s page."
         )
+        if not settings.IS_OPEN:
+            message += " " + gettext("If you were logged in there, you have no personal link: log in instead.")
         raise InvalidRequest(message)
     if not authentication.is_valid_key(aggregate, key):
         advice = gettext("Contact the organizer.")
