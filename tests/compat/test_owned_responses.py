@@ -15,7 +15,7 @@ from tests.support.redis_data import find_keys_containing
 from tests.support.releases import PREVIOUS_RELEASE, OldService, unpack_release
 from tests.support.servers import Redis, Service
 
-RELEASE_1_19 = "7f593a06"
+RELEASE_1_19, RELEASE_1_20 = "7f593a06", "43388cf0"
 
 
 def test_login_keeps_a_response_that_the_previous_release_has_saved_with_its_key(tmp_path):
@@ -85,3 +85,32 @@ def test_marked_hours_beside_1_19_behave_as_the_upgrade_note_says(tmp_path):
         assert any(event_id in str(key) for key in find_keys_containing(client, ANN))
         run("user_service", "delete_user", ANN, "--yes", REDIS_URL=redis.url)
         assert find_keys_containing(client, ANN) == []
+
+
+@pytest.mark.long
+def test_rename_that_1_20_stores_after_her_own_is_a_step_of_a_handover(tmp_path):
+    source = unpack_release(RELEASE_1_20, tmp_path / "source")
+    with (
+        Redis(tmp_path) as redis,
+        Service("user-service", REDIS_URL=redis.url, ACCESS="token") as new,
+        OldService(source, "user-service", REDIS_URL=redis.url, ACCESS="token") as old,
+    ):
+        run("user_service", "import_users", "-", stdin=f"email,name\n{ANN},Ann\n", REDIS_URL=redis.url)
+        token = run("user_service", "create_token", ANN, REDIS_URL=redis.url).out.strip()
+        read_only = run("user_service", "create_token", ANN, "--scope=freebusy:read", REDIS_URL=redis.url).out.strip()
+        event = requests.post(f"{new.url}/events", json=LUNCH, headers=auth_headers(read_only), timeout=30).json()
+
+        def call(service, method, path, secret, **body):
+            url = f"{service.url}/events/{event['id']}/people/{path}"
+            return requests.request(method, url, json=body or None, headers=auth_headers(secret), timeout=30)
+
+        def keeps_access_after_a_new_key(name):
+            call(new, "POST", f"{name}/key", event["key"]).raise_for_status()
+            return call(new, "GET", name, token).ok
+
+        call(new, "PUT", "Ann", token, email=ANN).raise_for_status()
+        call(new, "PUT", "Ann", token, name="Annie", intervals=[]).raise_for_status()
+        call(old, "PUT", "Annie", token, intervals=[], timezone="Asia/Tokyo").raise_for_status()
+        assert keeps_access_after_a_new_key("Annie")
+        call(old, "PUT", "Annie", event["key"], name="Eve").raise_for_status()
+        assert not keeps_access_after_a_new_key("Eve")

@@ -245,3 +245,42 @@ def test_new_link_says_that_a_renamed_week_is_not_handed_over(poll, ann):
     confirmation = open_browser(token=ann).post(f"{poll.path}/people", {"renew": "Eve"})
 
     assert "change its hours first" in read_text(confirmation)
+
+
+@pytest.mark.parametrize("uses_page", [False, True])
+def test_new_link_after_her_own_rename_hands_nothing_over(poll, phone, ann, dora, can_save, uses_page):
+    if uses_page:
+        save(phone, poll.path, name="Dora M.", sure="renamed")
+    else:
+        poll.call("PUT", "/people/Dora", {"name": "Dora M."}, dora)
+    save(open_browser(token=ann), f"{poll.path}?person=Dora M.", free=TEN)
+    confirmation = open_browser(token=ann).post(f"{poll.path}/people", {"renew": "Dora M."})
+
+    poll.call("POST", "/people/Dora M./key")
+
+    assert can_save(dora, "Dora M.")
+    assert "belongs to no account" not in read_text(confirmation)
+
+
+def test_her_rename_of_a_week_is_no_handover_once_it_has_hours(poll, dora, can_save):
+    poll.call("PUT", "/people/Dora", {"name": "Dora M."}, dora)
+    assert can_save(dora, "Dora M.")
+
+    poll.call("POST", "/people/Dora M./key")
+
+    assert can_save(dora, "Dora M.")
+
+
+@pytest.mark.parametrize("renamer", ["the organizer", "the organizer in her browser", "her key beside her login"])
+def test_later_rename_by_someone_else_is_a_step_of_a_handover(poll, phone, laptop, *, dora, can_save, renamer):
+    poll.call("PUT", "/people/Dora", {"name": "Dora M."}, dora)
+    browsers = {
+        "the organizer": open_browser(poll.key),
+        "the organizer in her browser": open_browser(poll.key, token=dora),
+        "her key beside her login": laptop,
+    }
+
+    save(browsers[renamer], f"{poll.path}?person=Dora M.", name="Eve", sure="renamed")
+    poll.call("POST", "/people/Eve/key")
+
+    assert not can_save(dora, "Eve")

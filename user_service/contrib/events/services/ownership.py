@@ -4,7 +4,7 @@ from dataclasses import replace
 
 from django.conf import settings
 
-from user_service.contrib.events.identifiers import hash_key
+from user_service.contrib.events.identifiers import hash_key, normalize_name
 from user_service.contrib.events.models import Event, Owner, Participant
 from user_service.contrib.events.models.ownership import HoursEdit, decide_owner, is_user_name
 from user_service.contrib.events.permissions import Credentials
@@ -33,6 +33,14 @@ def get_next_owner(
     return decide_owner(participant, edit)
 
 
+def record_rename(participant: Participant, former_name: str, credentials: Credentials) -> Participant:
+    """Return a participant whom these credentials have just renamed, with what `is_handover` needs to know of that."""
+    is_owner = Credentials(caller=credentials.own_caller).is_participant(participant)
+    is_own_rename = is_owner and not credentials.matches_key(participant.key_digest)
+    digest = _hash_name(participant.name) if is_own_rename else ""
+    return replace(participant, former_name=former_name, own_rename_digest=digest)
+
+
 def is_handover(event: Event, participant: Participant) -> bool:
     """Return whether a new key for this response is meant for someone else than its owner."""
     owner = participant.owner
@@ -40,6 +48,8 @@ def is_handover(event: Event, participant: Participant) -> bool:
         return False
     if event.has_organizer_key(participant) and owner.id == event.creator_id:  # the organizer needs no key
         return True
+    if participant.own_rename_digest == _hash_name(participant.name):
+        return False
     return bool(participant.former_name) and not is_user_name(participant.name, _get_user_name(owner.email))
 
 
@@ -55,6 +65,10 @@ def hand_over(participant: Participant) -> Participant:
             participant, notification_email="", language="", unsubscribed_digest="", unsubscribed_at=None
         )
     return participant.with_owner(None)
+
+
+def _hash_name(name: str) -> str:
+    return hash_key(normalize_name(name))
 
 
 def _get_user_name(email: str) -> str:
