@@ -109,6 +109,33 @@ def test_conflict_shows_both_rules(ann: str, visitor: Client, api_request: APIRe
     assert fetch_sharing(visitor)["rule"] == "nobody"
 
 
+@pytest.mark.parametrize("shown", [None, {"rule": "everyone"}, {"rule": "list", "people": [BOB, "cyd@example.org"]}])
+def test_keep_mine_leaves_a_rule_that_she_did_not_touch(ann, visitor, api_request, shown):
+    if shown:
+        api_request("PUT", f"/users/{ANN}/sharing", ann, shown)
+    form = get_form_data(visitor.get(WEEK))
+    api_request("PUT", f"/users/{ANN}/sharing", ann, {"rule": "nobody"})
+
+    stale = visitor.post(WEEK, form | {"hours": "6.8"}, headers={"Origin": OWN_ORIGIN})
+    kept = visitor.post(WEEK, get_form_data(stale), headers={"Origin": OWN_ORIGIN})
+
+    assert (stale.status_code, kept.status_code) == (412, 302)
+    assert fetch_sharing(visitor)["rule"] == "nobody"
+    assert "Who can see it</th><td>Nobody</td><td>Nobody</td>" in stale.text
+    assert [each["day"] for each in visitor.get(f"/users/{ANN}/availability").json()["intervals"]] == ["sunday"]
+
+
+def test_keep_mine_leaves_the_untouched_default_in_a_form_of_1_20(ann, visitor, api_request):
+    form = get_form_data(visitor.get(WEEK))
+    form.pop("shown_sharing", None)
+    api_request("PUT", f"/users/{ANN}/sharing", ann, {"rule": "nobody"})
+
+    stale = visitor.post(WEEK, form | {"hours": "6.8"}, headers={"Origin": OWN_ORIGIN})
+
+    assert visitor.post(WEEK, get_form_data(stale), headers={"Origin": OWN_ORIGIN}).status_code == 302
+    assert fetch_sharing(visitor)["rule"] == "nobody"
+
+
 def test_form_of_an_older_release_keeps_the_rule(visitor: Client) -> None:
     submit(visitor, WEEK, rule="list", people=BOB)
     form = get_form_data(visitor.get(WEEK))

@@ -1,7 +1,7 @@
 """The forms that create a user and edit their weekly availability."""
 
 import re
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Any, Self
 
 from django import forms
@@ -132,6 +132,8 @@ class WeekForm(SerializerForm):
     )
     # The user has never chosen a rule. An unchanged rule is then not stored, so the SHARING setting still applies.
     is_default = forms.BooleanField(widget=forms.HiddenInput, required=False)
+    # The initial rule and people. kept.js clears it at the first edit, because the user may return to these values.
+    shown_sharing = forms.CharField(widget=forms.HiddenInput, required=False)
 
     conflict: EditConflict | None = None
 
@@ -142,7 +144,7 @@ class WeekForm(SerializerForm):
                 name, forms.CharField(label=field.label, help_text=field.help_text or "", required=False)
             )
         if settings.IS_OPEN:
-            for name in ("rule", "people", "is_default"):
+            for name in ("rule", "people", "is_default", "shown_sharing"):
                 del self.fields[name]
 
     @classmethod
@@ -163,6 +165,7 @@ class WeekForm(SerializerForm):
                 "rule": sharing.rule,
                 "people": "\n".join(sharing.emails),
                 "is_default": user.sharing is None,
+                "shown_sharing": _encode_sharing(sharing),
             }
         )
         if not user.has_week and user.timezone == timezones.DEFAULT_TIMEZONE:
@@ -201,6 +204,8 @@ class WeekForm(SerializerForm):
 
         submitted = apply_changes(stored, stored.updated_at, **changes)
         if self.cleaned_data["version"] != user_etag(stored) and submitted != stored:
+            if self._is_sharing_untouched():  # it must not replace a rule that was chosen meanwhile
+                submitted = replace(submitted, sharing=stored.sharing)
             self.conflict = EditConflict(stored, submitted)
             raise PreconditionFailed
         is_renamed = submitted.name.casefold() != stored.name.casefold()
@@ -208,6 +213,11 @@ class WeekForm(SerializerForm):
             message = gettext("Is %(before)s now called %(name)s?")
             raise ConfirmationRequired(message % {"before": stored.name, "name": submitted.name})
         return changes
+
+    def _is_sharing_untouched(self) -> bool:
+        sharing = self.cleaned_data.get("sharing")
+        default = settings.SHARING if self.cleaned_data.get("is_default") else ""  # for forms up to release 1.20
+        return sharing is not None and _encode_sharing(sharing) == self.data.get("shown_sharing", default)
 
     def _get_profile_data(self) -> dict[str, Any]:
         return {name: self.cleaned_data[name] for name in PROFILE_FIELDS if name in self.cleaned_data}
@@ -219,3 +229,7 @@ class WeekForm(SerializerForm):
             day, hour = name.split(".")
             hours.append((int(day), int(hour), quarters))
         return week.from_hours(hours)
+
+
+def _encode_sharing(sharing: Sharing) -> str:
+    return " ".join([sharing.rule, *sharing.emails])

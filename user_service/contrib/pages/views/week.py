@@ -98,6 +98,8 @@ class WeekView(PageView):
         """Show both versions, with a form that overwrites the stored one."""
         data = self.request.POST.copy()
         data["version"] = user_etag(conflict.stored)
+        if conflict.submitted.sharing == conflict.stored.sharing:
+            data["rule"] = ""  # a form without a rule keeps the stored one
         form = WeekForm(data)
         context = {
             "title": gettext("Which week is right?"),

@@ -6,6 +6,7 @@
 
 const form = document.getElementById("week");
 const { name: nameField, version: versionField } = form.elements;
+const shownSharingField = form.elements.shown_sharing ?? {}; // missing with ACCESS=open
 const undoNotice = form.querySelector("[data-away]");
 const draftNotice = document.getElementById("kept");
 const draftKey = `w2meet-week ${location.pathname} ${form.dataset.keep}`;
@@ -13,7 +14,7 @@ const wasRejected = form.hasAttribute("data-unsaved");
 const hasChangedHours = () => Boolean(form.querySelector("[data-changed]"));
 
 /** Returns the editable fields as a query string. */
-const serializeForm = () => String(new URLSearchParams([...new FormData(form)].filter(([name]) => !/^(csrf|version$)/.test(name))));
+const serializeForm = () => String(new URLSearchParams([...new FormData(form)].filter(([name]) => !/^(csrf|version$|shown_sharing$)/.test(name))));
 // The form as of the last manual save. "Undo" restores it: on a shared device, the autosaved hours may be someone else's.
 let savedByHand = serializeForm();
 
@@ -39,7 +40,8 @@ function restoreForm(serialized) {
 }
 
 function saveDraft({ isUnsaved }) {
-  sessionStorage.setItem(draftKey, JSON.stringify({ isUnsaved, text: serializeForm(), version: versionField.value, savedByHand }));
+  const draft = { isUnsaved, text: serializeForm(), version: versionField.value, shownSharing: shownSharingField.value, savedByHand };
+  sessionStorage.setItem(draftKey, JSON.stringify(draft));
 }
 
 async function autosave() {
@@ -75,12 +77,16 @@ function restoreDraft() {
   } else if (draft.isUnsaved || location.hash === "#kept") {
     restoreForm(draft.text);
     versionField.value = draft.version; // if the week has changed elsewhere, Save then shows both versions
+    shownSharingField.value = draft.shownSharing ?? "";
     draftNotice.hidden = false;
     draftNotice.focus();
   }
 }
 
-form.addEventListener("input", () => { undoNotice.hidden = true; });
+form.addEventListener("input", ({ target }) => {
+  undoNotice.hidden = true;
+  if (["rule", "people"].includes(target.name)) shownSharingField.value = "";
+});
 undoNotice.querySelector("button").addEventListener("click", () => {
   restoreForm(savedByHand);
   autosave();
