@@ -29,11 +29,11 @@ def whole_day(day):
     return {"start": f"2030-01-{day:02}T00:00:00Z", "end": f"2030-01-{day + 1:02}T00:00:00Z"}
 
 
-def overlap(dates="Mon 7 Jan"):
-    return f"On {dates}, this overlaps another of your meetings: decline one, or have it rescheduled."
+def overlap(dates="7 Jan"):
+    return f"This overlaps another of your meetings on {dates}: decline one, or have it rescheduled."
 
 
-def unreserved(dates="Mon 7 Jan"):
+def unreserved(dates="7 Jan"):
     return f"Your time isn’t reserved on {dates}: if you attend, add an exception so that nobody books you."
 
 
@@ -141,7 +141,7 @@ def test_series_names_the_dates_that_dst_moves_out_of_her_hours(create_poll, dor
 
     poll.schedule(**at("14:00", "15:00", "03-04"), repeat="weekly", until="2030-04-08")
 
-    assert read_notes(phone, poll.path) == [unreserved("Mon 11 Mar, Mon 18 Mar and Mon 25 Mar")]
+    assert read_notes(phone, poll.path) == [unreserved("11 Mar, 18 Mar and 25 Mar")]
 
 
 def test_meeting_that_is_not_reserved_tells_her_once_she_is_booked(poll, phone, book):
@@ -165,7 +165,7 @@ def test_remedy_keeps_others_from_booking_her(api_request, poll, phone, root):
 def test_year_of_dates_is_cut_short(poll, phone):
     poll.schedule(**at("10:00", "11:00"), repeat="weekly", until="2030-12-30")
 
-    assert read_notes(phone, poll.path) == [unreserved("Mon 7 Jan, Mon 14 Jan, Mon 21 Jan, Mon 28 Jan and 48 more")]
+    assert read_notes(phone, poll.path) == [unreserved("7 Jan, 14 Jan, 21 Jan, 28 Jan and 48 more")]
 
 
 def test_declined_skipped_and_past_dates_are_left_out(poll, book, create_token, time_machine):
@@ -175,7 +175,7 @@ def test_declined_skipped_and_past_dates_are_left_out(poll, book, create_token, 
 
     time_machine.move_to("2030-01-08T00:00:00Z")
     phone = open_browser(token=create_token(DORA, days=60))
-    assert read_notes(phone, poll.path) == [overlap("Mon 28 Jan"), unreserved("Mon 28 Jan")]
+    assert read_notes(phone, poll.path) == [overlap("28 Jan"), unreserved("28 Jan")]
     time_machine.move_to("2030-01-29T00:00:00Z")
     assert read_notes(phone, poll.path) == []
 
@@ -185,7 +185,7 @@ def test_list_marks_only_the_date_that_a_row_shows(poll, phone, book):
 
     poll.schedule(**SERIES)
 
-    assert read_notes(phone, poll.path) == [overlap("Mon 14 Jan")]
+    assert read_notes(phone, poll.path) == [overlap("14 Jan")]
     assert list_marked_titles(phone) == ["Interview"]
 
 
@@ -193,7 +193,7 @@ def test_dates_are_those_of_her_browser(poll, phone):
     poll.schedule(**at("09:00", "10:15"))
     phone.cookies["w2meet_zone"] = "Pacific/Honolulu"
 
-    assert read_notes(phone, poll.path) == [unreserved("Sun 6 Jan")]
+    assert read_notes(phone, poll.path) == [unreserved("6 Jan")]
 
 
 @pytest.mark.parametrize("slot", [at("08:00", "09:00"), at("10:00", "11:00")], ids=["before", "after"])
@@ -235,7 +235,7 @@ def test_whole_day_is_compared_in_her_time_zone(api_request, create_poll, dora, 
     poll.schedule(**whole_day(7))
     assert read_notes(phone, poll.path) == list_marked_titles(phone) == []
     poll.schedule(**whole_day(8))
-    assert read_notes(phone, poll.path) == [overlap("Tue 8 Jan"), unreserved("Tue 8 Jan")]
+    assert read_notes(phone, poll.path) == [overlap("8 Jan"), unreserved("8 Jan")]
 
 
 def test_whole_days_in_a_row_stay_reserved_and_apart_after_she_moves(api_request, create_poll, dora, phone):

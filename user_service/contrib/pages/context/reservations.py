@@ -8,7 +8,7 @@ from zoneinfo import ZoneInfo
 from django.utils.translation import gettext
 
 from common.domain.timezones import to_local
-from common.web.formatting import format_day
+from common.web.formatting import format_date
 from user_service.contrib.events.formatting import format_truncated_list
 from user_service.contrib.events.identifiers import to_participant_name
 from user_service.contrib.events.models import Event, EventAggregate, Participant, Slot
@@ -82,4 +82,4 @@ def _would_reserve(event: Event, participant: Participant, name: str, credential
 
 
 def _format_dates(meetings: Sequence[Slot], tz: ZoneInfo) -> str:
-    return format_truncated_list([format_day(to_local(start, tz)) for start, _ in meetings]) if meetings else ""
+    return format_truncated_list([format_date(to_local(start, tz)) for start, _ in meetings]) if meetings else ""
