@@ -77,6 +77,19 @@ def test_keep_mine_stores_the_rule_only_if_he_has_touched_it(tab, sharing, click
     assert tab.evaluate("document.getElementById('kept').hidden")
 
 
+def test_rule_is_untouched_again_after_its_autosave(tab, sharing):
+    tab.click("//input[@value='list']")
+    tab.fill(field("These people"), "Ann <ANN@example.org>,\ncyd@example.org")
+    tab.evaluate(HIDE_TAB)
+    tab.wait_for(UNDO)
+    sharing("nobody")
+    tab.click(week_cell("Friday 11:00"))
+
+    keep_mine(tab)
+
+    assert sharing() == "nobody"
+
+
 def test_discard_mine_shows_the_stored_rule(tab, sharing):
     sharing("nobody")
 

@@ -20,7 +20,7 @@ from user_service.etags import user_etag
 from user_service.exceptions import EmailTaken
 from user_service.models import Sharing, SharingRule, User, apply_changes
 from user_service.serializers.users import PROFILE_FIELDS, SharingSerializer, UserCreateSerializer, UserUpdateSerializer
-from user_service.services.sharing import build_sharing, get_displayed_sharing
+from user_service.services.sharing import build_sharing, get_displayed_sharing, get_sharing_or_default
 
 SHARING_RULE_LABELS: dict[str, Any] = {
     SharingRule.EVERYONE: gettext_lazy("Everyone who has logged in"),
@@ -132,7 +132,7 @@ class WeekForm(SerializerForm):
     )
     # The user has never chosen a rule. An unchanged rule is then not stored, so the SHARING setting still applies.
     is_default = forms.BooleanField(widget=forms.HiddenInput, required=False)
-    # The initial rule and people. kept.js clears it at the first edit, because the user may return to these values.
+    # `rule` and `people` as of `version`. kept.js clears it when the user edits them, and sets it after an autosave.
     shown_sharing = forms.CharField(widget=forms.HiddenInput, required=False)
 
     conflict: EditConflict | None = None
@@ -165,7 +165,7 @@ class WeekForm(SerializerForm):
                 "rule": sharing.rule,
                 "people": "\n".join(sharing.emails),
                 "is_default": user.sharing is None,
-                "shown_sharing": _encode_sharing(sharing),
+                "shown_sharing": " ".join([sharing.rule, *sharing.emails]),
             }
         )
         if not user.has_week and user.timezone == timezones.DEFAULT_TIMEZONE:
@@ -204,7 +204,7 @@ class WeekForm(SerializerForm):
 
         submitted = apply_changes(stored, stored.updated_at, **changes)
         if self.cleaned_data["version"] != user_etag(stored) and submitted != stored:
-            if self._is_sharing_untouched():  # it must not replace a rule that was chosen meanwhile
+            if self._is_sharing_untouched() and _may_widen(stored, submitted):
                 submitted = replace(submitted, sharing=stored.sharing)
             self.conflict = EditConflict(stored, submitted)
             raise PreconditionFailed
@@ -215,9 +215,9 @@ class WeekForm(SerializerForm):
         return changes
 
     def _is_sharing_untouched(self) -> bool:
-        sharing = self.cleaned_data.get("sharing")
         default = settings.SHARING if self.cleaned_data.get("is_default") else ""  # for forms up to release 1.20
-        return sharing is not None and _encode_sharing(sharing) == self.data.get("shown_sharing", default)
+        shown: str = self.data.get("shown_sharing", default)
+        return shown.split() == [self.data.get("rule"), *self.data.get("people", "").split()]
 
     def _get_profile_data(self) -> dict[str, Any]:
         return {name: self.cleaned_data[name] for name in PROFILE_FIELDS if name in self.cleaned_data}
@@ -231,5 +231,7 @@ class WeekForm(SerializerForm):
         return week.from_hours(hours)
 
 
-def _encode_sharing(sharing: Sharing) -> str:
-    return " ".join([sharing.rule, *sharing.emails])
+def _may_widen(stored: User, submitted: User) -> bool:
+    """Return whether the submitted sharing rule may admit someone whom the stored one does not."""
+    old_rule, new_rule = get_sharing_or_default(stored).rule, get_sharing_or_default(submitted).rule
+    return old_rule != SharingRule.EVERYONE and new_rule != SharingRule.NOBODY

@@ -12,6 +12,7 @@ const draftNotice = document.getElementById("kept");
 const draftKey = `w2meet-week ${location.pathname} ${form.dataset.keep}`;
 const wasRejected = form.hasAttribute("data-unsaved");
 const hasChangedHours = () => Boolean(form.querySelector("[data-changed]"));
+const serializeSharing = () => `${form.elements.rule?.value} ${form.elements.people?.value}`;
 
 /** Returns the editable fields as a query string. */
 const serializeForm = () => String(new URLSearchParams([...new FormData(form)].filter(([name]) => !/^(csrf|version$|shown_sharing$)/.test(name))));
@@ -57,6 +58,7 @@ async function autosave() {
   versionField.value = etag;
   if (serializeForm() !== submitted) return; // changed again during the request
   resetGrid();
+  shownSharingField.value = serializeSharing();
   for (const element of form.querySelectorAll("[data-changed]")) element.removeAttribute("data-changed");
   for (const option of form.elements.timezone.options) option.defaultSelected = option.selected;
   for (const radio of form.elements.rule ?? []) radio.defaultChecked = radio.checked;
@@ -77,7 +79,7 @@ function restoreDraft() {
   } else if (draft.isUnsaved || location.hash === "#kept") {
     restoreForm(draft.text);
     versionField.value = draft.version; // if the week has changed elsewhere, Save then shows both versions
-    shownSharingField.value = draft.shownSharing ?? "";
+    shownSharingField.value = draft.shownSharing ?? serializeSharing(); // drafts up to release 1.20 lack it
     draftNotice.hidden = false;
     draftNotice.focus();
   }
