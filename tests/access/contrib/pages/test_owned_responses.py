@@ -284,3 +284,13 @@ def test_later_rename_by_someone_else_is_a_step_of_a_handover(poll, phone, lapto
     poll.call("POST", "/people/Eve/key")
 
     assert not can_save(dora, "Eve")
+
+
+def test_organizer_hands_over_her_renamed_hours_that_have_a_key_of_their_own(poll, ann):
+    poll.call("PUT", "/people/Ann", {"email": ANN}, ann)
+    poll.call("PUT", "/people/Ann", {"name": "Eve", **HOURS}, ann)
+    assert poll.stored.get_participant("Eve").owner
+
+    poll.call("POST", "/people/Eve/key")
+
+    assert poll.stored.get_participant("Eve").owner is None

@@ -46,9 +46,10 @@ def is_handover(event: Event, participant: Participant) -> bool:
     owner = participant.owner
     if owner is None:
         return False
-    if event.has_organizer_key(participant) and owner.id == event.creator_id:  # the organizer needs no key
+    is_organizers = owner.id == event.creator_id  # the organizer needs no key, so she cannot have lost one
+    if is_organizers and event.has_organizer_key(participant):
         return True
-    if participant.own_rename_digest == _hash_name(participant.name):
+    if not is_organizers and participant.own_rename_digest == _hash_name(participant.name):
         return False
     return bool(participant.former_name) and not is_user_name(participant.name, _get_user_name(owner.email))
 
