@@ -248,6 +248,16 @@ def test_whole_days_in_a_row_stay_reserved_and_apart_after_she_moves(api_request
     assert read_notes(phone, polls[7].path) == read_notes(phone, polls[8].path) == list_marked_titles(phone) == []
 
 
+def test_whole_day_across_the_date_line_does_not_overlap_the_day_before(api_request, create_poll, dora, phone, book):
+    api_request("PATCH", f"/users/{DORA}", dora, {"timezone": "Pacific/Auckland"})
+    poll = create_poll(free="2030-01-08.24", timezone="Pacific/Pago_Pago", **ALL_DAY)
+    book(**at("00:00", "01:00"), if_free=False)  # on 7 January in Auckland
+
+    poll.schedule(start="2030-01-08T11:00:00Z", end="2030-01-09T11:00:00Z")
+
+    assert read_notes(phone, poll.path) == list_marked_titles(phone) == []
+
+
 def test_second_response_of_hers_reserves_without_an_overlap(poll, root, laptop, phone):
     poll.call("PUT", "/people/Zed", {"email": DORA}, root)
 

@@ -55,20 +55,22 @@ _POLL_SECONDS = 0.05
 
 @dataclass(frozen=True, slots=True)
 class UserReservations:
-    """The confirmed reservations of a user that are not over. Show what follows from them to that user alone."""
+    """The confirmed reservations of a user that are not over. Show what follows from them to that user alone.
+
+    The methods take a meeting in the user's time zone: see `Event.localize_slot`.
+    """
 
     user: User
     reservations: Sequence[Reservation]
 
     def get_reserved_slot(self, event: Event, meeting: Slot) -> Slot | None:
         """Return the time that a meeting reserves, if any. A whole day may still be in the user's former time zone."""
-        local_slot = event.localize_slot(meeting, self.user.timezone)
         own_slots = (each.slot for each in self.reservations if each.event_id == event.id)
-        return next((slot for slot in own_slots if local_slot in (slot, _shift(slot, event, self.user))), None)
+        return next((slot for slot in own_slots if meeting in (slot, _shift(slot, event, self.user))), None)
 
     def has_overlap(self, event: Event, meeting: Slot) -> bool:
         """Return whether another event reserves any time of this meeting."""
-        start, end = self.get_reserved_slot(event, meeting) or event.localize_slot(meeting, self.user.timezone)
+        start, end = self.get_reserved_slot(event, meeting) or meeting
         return any(each.event_id != event.id and each.start < end and each.end > start for each in self.reservations)
 
 

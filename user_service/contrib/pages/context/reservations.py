@@ -43,8 +43,9 @@ def build_reservation_notice(
     if user is None:
         return None
     event, reservations = aggregate.event, get_user_reservations(user)
-    overlapping = [meeting for meeting in meetings if reservations.has_overlap(event, meeting)]
-    unreserved = [meeting for meeting in meetings if reservations.get_reserved_slot(event, meeting) is None]
+    local_slots = {meeting: event.localize_slot(meeting, user.timezone) for meeting in meetings}
+    overlapping = [meeting for meeting, slot in local_slots.items() if reservations.has_overlap(event, slot)]
+    unreserved = [meeting for meeting, slot in local_slots.items() if not reservations.get_reserved_slot(event, slot)]
     if not (overlapping or unreserved):
         return None
     return ReservationNotice(_format_dates(overlapping, tz), _format_dates(unreserved, tz), overrides_path(user.email))
