@@ -8,7 +8,7 @@ from tests.support.login import submit_form
 from tests.support.page_polls import BEN, Poll, get_poll_fields, open_browser, read_text, save
 
 DORA = "dora@example.org"
-ADVICE = "If you were logged in there, log in here too."
+ADVICE = "If there is no personal link, log in instead."
 
 
 @pytest.fixture
@@ -36,14 +36,15 @@ def test_login_returns_to_her_response(api_request, ann, dora, state, time_machi
     assert "Dora (you)" in read_text(browser.get(poll.path))
 
 
-def test_advice_on_personal_links_is_for_those_without_a_login(poll):
-    browser = open_browser()
+@pytest.mark.parametrize("is_logged_in", [False, True])
+def test_advice_on_personal_links_names_the_login_unless_she_has_it(poll, dora, is_logged_in):
+    browser = open_browser(token=dora if is_logged_in else None)
 
     page = read_text(browser.get(poll.path))
-    rejection = browser.post(f"{poll.path}/key", {"key": f"http://testserver{poll.path}"})
+    rejection = read_text(browser.post(f"{poll.path}/key", {"key": f"http://testserver{poll.path}"}))
 
-    assert f"{ADVICE} If you answered without logging in, your personal link" in page
-    assert "If you were logged in there, you have no personal link: log in instead." in read_text(rejection)
+    assert "If your other device shows a personal link" in page
+    assert (ADVICE not in page, ADVICE not in rejection) == (is_logged_in, is_logged_in)
 
 
 def test_known_visitors_are_offered_no_login(poll, dora):

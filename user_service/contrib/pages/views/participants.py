@@ -4,7 +4,6 @@ from datetime import date
 from urllib.parse import urlencode
 from zoneinfo import ZoneInfo
 
-from django.conf import settings
 from django.http import HttpRequest, HttpResponse, HttpResponseRedirect
 from django.shortcuts import render
 from django.utils import timezone
@@ -175,7 +174,8 @@ class SwitchParticipantView(EventPageView):
         url = f"{event_path(event_id)}?switched"  # tells the tab to leave its participant
         key: str | None
         if "key" in request.POST:
-            key = _validate_personal_link(aggregate, request.POST["key"], self.get_timezone(aggregate.event))
+            tz = self.get_timezone(aggregate.event)
+            key = _validate_personal_link(aggregate, request.POST["key"], tz, can_log_in=caller is None)
         else:
             keys_by_name = authentication.get_identities(request, aggregate)
             name = request.POST.get("person")
@@ -190,7 +190,7 @@ class SwitchParticipantView(EventPageView):
         return response
 
 
-def _validate_personal_link(aggregate: EventAggregate, link: str, tz: ZoneInfo) -> str:
+def _validate_personal_link(aggregate: EventAggregate, link: str, tz: ZoneInfo, *, can_log_in: bool) -> str:
     """Return the key in the link. Raises InvalidRequest if it has none that is valid for the event."""
     key = authentication.parse_personal_link(link)
     if not key and aggregate.event.id in link.lower():
@@ -198,8 +198,8 @@ def _validate_personal_link(aggregate: EventAggregate, link: str, tz: ZoneInfo) 
             "This is the link for everyone. You find your personal link on the device with which you "
             "created the poll or answered, at the end of the poll’s page."
         )
-        if not settings.IS_OPEN:
-            message += " " + gettext("If you were logged in there, you have no personal link: log in instead.")
+        if can_log_in:
+            message += " " + gettext("If there is no personal link, log in instead.")
         raise InvalidRequest(message)
     if not authentication.is_valid_key(aggregate, key):
         advice = gettext("Contact the organizer.")
