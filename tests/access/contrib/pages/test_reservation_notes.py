@@ -180,13 +180,13 @@ def test_declined_skipped_and_past_dates_are_left_out(poll, book, create_token, 
     assert read_notes(phone, poll.path) == []
 
 
-def test_list_marks_only_the_date_that_a_row_shows(poll, phone, book):
-    book(**at("09:30", "10:30", "01-14"))
+def test_list_names_the_first_overlap_if_a_series_shows_another_date(poll, phone, book):
+    book(**at("09:30", "10:30"), repeat="fortnightly", until="2030-02-04")
 
-    poll.schedule(**SERIES)
+    poll.schedule(**at("09:00", "10:00", "01-14"), repeat="weekly", until="2030-02-04")
 
-    assert read_notes(phone, poll.path) == [overlap("14 Jan")]
-    assert list_marked_titles(phone) == ["Interview"]
+    assert read_notes(phone, poll.path) == [overlap("21 Jan and 4 Feb")]
+    assert re.findall('"chip conflict">(.*?)<', phone.get("/start").text) == [f"{MARK} on 21 Jan"] * 2
 
 
 def test_dates_are_those_of_her_browser(poll, phone):

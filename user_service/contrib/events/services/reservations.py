@@ -19,7 +19,7 @@ One request gets the slot, and there is no deadlock.
 """
 
 import time
-from collections.abc import Callable, Collection, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
 from functools import partial
@@ -57,21 +57,22 @@ _POLL_SECONDS = 0.05
 class UserReservations:
     """The confirmed reservations of a user that are not over. Show what follows from them to that user alone.
 
-    The methods take a meeting in the user's time zone: see `Event.localize_slot`.
+    Meetings are in the user's time zone: see `Event.localize_slot`.
     """
 
     user: User
     reservations: Sequence[Reservation]
 
-    def get_reserved_slot(self, event: Event, meeting: Slot) -> Slot | None:
-        """Return the time that a meeting reserves, if any. A whole day may still be in the user's former time zone."""
-        own_slots = (each.slot for each in self.reservations if each.event_id == event.id)
-        return next((slot for slot in own_slots if meeting in (slot, _shift(slot, event, self.user))), None)
+    def get_reserved_slots(self, event: Event) -> dict[Slot, Slot]:
+        """Return the time that each reserved meeting takes. A whole day may still be in the user's former time zone."""
+        own_slots = [each.slot for each in self.reservations if each.event_id == event.id]
+        return {meeting: slot for slot in own_slots for meeting in (slot, _shift(slot, event, self.user))}
 
-    def has_overlap(self, event: Event, meeting: Slot) -> bool:
-        """Return whether another event reserves any time of this meeting."""
-        start, end = self.get_reserved_slot(event, meeting) or meeting
-        return any(each.event_id != event.id and each.start < end and each.end > start for each in self.reservations)
+    def find_overlapping(self, event: Event, meetings: Iterable[Slot]) -> list[Slot]:
+        """Return the meetings of an event of which another event reserves any time."""
+        reserved = self.get_reserved_slots(event)
+        others = merge(each.slot for each in self.reservations if each.event_id != event.id)
+        return [meeting for meeting in meetings if intersect([reserved.get(meeting, meeting)], others)]
 
 
 def sync_reservations(event_id: str, extra_emails: Collection[str] = ()) -> None:

@@ -43,9 +43,10 @@ def build_reservation_notice(
     if user is None:
         return None
     event, reservations = aggregate.event, get_user_reservations(user)
-    local_slots = {meeting: event.localize_slot(meeting, user.timezone) for meeting in meetings}
-    overlapping = [meeting for meeting, slot in local_slots.items() if reservations.has_overlap(event, slot)]
-    unreserved = [meeting for meeting, slot in local_slots.items() if not reservations.get_reserved_slot(event, slot)]
+    by_local_slot = {event.localize_slot(meeting, user.timezone): meeting for meeting in meetings}
+    reserved = reservations.get_reserved_slots(event)
+    overlapping = [by_local_slot[slot] for slot in reservations.find_overlapping(event, by_local_slot)]
+    unreserved = [meeting for slot, meeting in by_local_slot.items() if slot not in reserved]
     if not (overlapping or unreserved):
         return None
     return ReservationNotice(_format_dates(overlapping, tz), _format_dates(unreserved, tz), overrides_path(user.email))
