@@ -6,8 +6,11 @@ from html import unescape
 
 import pytest
 from cryptography.fernet import Fernet
+from django.core.files.uploadedfile import SimpleUploadedFile
 from django.utils.html import strip_tags
 
+from tests.support.access import ANN
+from tests.support.calendar_api import sync_due
 from tests.support.page_polls import BEN, SLOT, Poll, open_browser, press, read_text, save
 from user_service.access.models import Scope
 from user_service.contrib.events import store
@@ -30,11 +33,12 @@ def whole_day(day):
 
 
 def overlap(dates="7 Jan"):
-    return f"This overlaps another of your meetings on {dates}: decline one, or have it rescheduled."
+    return f"This meeting overlaps another of your meetings on {dates}: decline one, or have it rescheduled."
 
 
 def unreserved(dates="7 Jan"):
-    return f"Your time isn’t reserved on {dates}: if you attend, add an exception so that nobody books you."
+    remedy = "block it in one of your calendars, or have the meeting moved to hours that you marked."
+    return f"Your time isn’t reserved on {dates}: {remedy}"
 
 
 def read_notes(browser, path):
@@ -152,13 +156,17 @@ def test_meeting_that_is_not_reserved_tells_her_once_she_is_booked(poll, phone, 
     assert read_notes(phone, poll.path) == [overlap(), unreserved()]
 
 
-def test_remedy_keeps_others_from_booking_her(api_request, poll, phone, root):
-    poll.schedule(**at("10:00", "11:00"))
-    path = re.search('<a href="([^"]+)">add an exception', phone.get(poll.path).text)[1]
+def test_remedy_keeps_others_from_booking_her(api_request, poll, create_token, time_machine):
+    time_machine.move_to("2030-01-01T00:00:00Z")  # a calendar is read only for a limited time ahead
+    phone, root = open_browser(token=create_token(DORA)), create_token(ANN, Scope.WRITE_USERS)
+    poll.schedule(**at("10:00", "11:00"), **SERIES)
+    path = re.search('<a href="([^"]+)">your calendars', phone.get(poll.path).text)[1]
+    copy = SimpleUploadedFile("lunch.ics", phone.get(f"{poll.path}/calendar").content)
 
-    save(phone, path, first="2030-01-07", choice="times", times="9-10, 11-12")
+    assert phone.post(path, {"add": "upload", "name": "lunch", "file": copy}).status_code == 302
+    sync_due()
 
-    body = {"title": "Interview", "attendees": [DORA], **at("10:00", "11:00")}
+    body = {"title": "Interview", "attendees": [DORA], **at("10:00", "11:00", "01-14")}
     assert api_request("PUT", "/bookings/interview", root, body).status_code == 409
 
 

@@ -17,7 +17,7 @@ from user_service.contrib.events.permissions import Credentials
 from user_service.contrib.events.services.meetings import get_logged_in_user
 from user_service.contrib.events.services.ownership import get_next_owner
 from user_service.contrib.events.services.reservations import get_user_reservations
-from user_service.contrib.pages.paths import overrides_path
+from user_service.contrib.pages.paths import calendars_path
 
 
 class ReservationNotice(NamedTuple):
@@ -25,7 +25,7 @@ class ReservationNotice(NamedTuple):
 
     overlapping_dates: str
     unreserved_dates: str
-    overrides_path: str
+    calendars_path: str
 
 
 def build_reservation_notice(
@@ -49,7 +49,7 @@ def build_reservation_notice(
     unreserved = [meeting for slot, meeting in by_local_slot.items() if slot not in reserved]
     if not (overlapping or unreserved):
         return None
-    return ReservationNotice(_format_dates(overlapping, tz), _format_dates(unreserved, tz), overrides_path(user.email))
+    return ReservationNotice(_format_dates(overlapping, tz), _format_dates(unreserved, tz), calendars_path(user.email))
 
 
 def format_hours_note(aggregate: EventAggregate, participant: Participant | None, credentials: Credentials) -> str:
