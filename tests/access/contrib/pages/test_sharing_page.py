@@ -125,17 +125,29 @@ def test_keep_mine_leaves_a_rule_that_she_did_not_touch(ann, visitor, api_reques
     assert [each["day"] for each in visitor.get(f"/users/{ANN}/availability").json()["intervals"]] == ["sunday"]
 
 
+@pytest.mark.parametrize("newer", [{"rule": "everyone"}, {"rule": "list", "people": [BOB, "cyd@example.org"]}])
 @pytest.mark.parametrize("shown", [{"rule": "nobody", "people": []}, {"rule": "list", "people": [BOB]}])
-def test_keep_mine_stores_an_untouched_rule_that_is_narrower(ann, visitor, api_request, shown):
+def test_keep_mine_stores_an_untouched_rule_that_is_narrower(ann, visitor, api_request, shown, newer):
     api_request("PUT", f"/users/{ANN}/sharing", ann, shown)
     form = get_form_data(visitor.get(WEEK))
-    api_request("PUT", f"/users/{ANN}/sharing", ann, {"rule": "everyone"})
+    api_request("PUT", f"/users/{ANN}/sharing", ann, newer)
 
     stale = visitor.post(WEEK, form | {"hours": "6.8"}, headers={"Origin": OWN_ORIGIN})
     visitor.post(WEEK, get_form_data(stale), headers={"Origin": OWN_ORIGIN})
 
     assert "Who can see it ≠" in stale.text
     assert fetch_sharing(visitor) == shown
+
+
+def test_keep_mine_lists_nobody_again_whom_she_has_removed(ann, visitor, api_request):
+    api_request("PUT", f"/users/{ANN}/sharing", ann, {"rule": "list", "people": [BOB, "cyd@example.org"]})
+    form = get_form_data(visitor.get(WEEK))
+    api_request("PUT", f"/users/{ANN}/sharing", ann, {"rule": "list", "people": [BOB]})
+
+    stale = visitor.post(WEEK, form | {"hours": "6.8"}, headers={"Origin": OWN_ORIGIN})
+
+    assert visitor.post(WEEK, get_form_data(stale), headers={"Origin": OWN_ORIGIN}).status_code == 302
+    assert fetch_sharing(visitor)["people"] == [BOB]
 
 
 def test_keep_mine_leaves_the_untouched_default_in_a_form_of_1_20(ann, visitor, api_request):

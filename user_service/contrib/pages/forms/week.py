@@ -233,5 +233,7 @@ class WeekForm(SerializerForm):
 
 def _may_widen(stored: User, submitted: User) -> bool:
     """Return whether the submitted sharing rule may admit someone whom the stored one does not."""
-    old_rule, new_rule = get_sharing_or_default(stored).rule, get_sharing_or_default(submitted).rule
-    return old_rule != SharingRule.EVERYONE and new_rule != SharingRule.NOBODY
+    old, new = get_sharing_or_default(stored), get_sharing_or_default(submitted)
+    if old.rule == new.rule == SharingRule.LIST:
+        return not set(new.emails) <= set(old.emails)
+    return old.rule != SharingRule.EVERYONE and new.rule != SharingRule.NOBODY
