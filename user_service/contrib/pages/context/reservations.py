@@ -21,7 +21,7 @@ from user_service.contrib.pages.paths import calendars_path
 
 
 class ReservationNotice(NamedTuple):
-    """The dates on which a poll takes the time of a user who marked hours twice, and those on which it takes none."""
+    """The formatted dates of a poll that overlap another meeting of the visitor, and those that are not reserved."""
 
     overlapping_dates: str
     unreserved_dates: str
