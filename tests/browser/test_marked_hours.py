@@ -97,4 +97,4 @@ def test_open_page_follows_her_reservations(system, users, dora, token, open_dev
     requests.delete(booking, timeout=30).raise_for_status()  # the poll keeps its ETag
     wait_for_notice("none")
     event.call("PUT", "/slot", **build_slot("09:00", "10:15"))
-    wait_for_notice("isn’t reserved")
+    wait_for_notice("doesn’t reserve")

@@ -12,6 +12,7 @@ from django.utils.html import strip_tags
 from tests.support.access import ANN
 from tests.support.calendar_api import sync_due
 from tests.support.page_polls import BEN, SLOT, Poll, open_browser, press, read_text, save
+from tests.support.pages import read_form
 from user_service.access.models import Scope
 from user_service.contrib.events import store
 from user_service.contrib.events.services.reservations import hold_reservations
@@ -36,9 +37,9 @@ def overlap(dates="7 Jan"):
     return f"This meeting overlaps another of your meetings on {dates}: decline one, or have it rescheduled."
 
 
-def unreserved(dates="7 Jan"):
-    remedy = "block it in one of your calendars, or have the meeting moved to hours that you marked."
-    return f"Your time isn’t reserved on {dates}: {remedy}"
+def unreserved(dates="7 Jan", otherwise=" If not, decline."):
+    remedy = f"If you’re coming, keep the meeting in one of your calendars.{otherwise}"
+    return f"This poll doesn’t reserve your time on {dates}. {remedy}"
 
 
 def read_notes(browser, path):
@@ -170,6 +171,33 @@ def test_remedy_keeps_others_from_booking_her(api_request, poll, create_token, t
     assert api_request("PUT", "/bookings/interview", root, body).status_code == 409
 
 
+@pytest.mark.parametrize("free", ["monday.10", []], ids=["outvoted", "no time suits"])
+@pytest.mark.parametrize("series", [{}, SERIES], ids=["single", "series"])
+def test_her_page_offers_the_decline_that_it_advises(create_poll, phone, free, series):
+    poll = create_poll(free=free)
+    poll.schedule(**series)
+    page = phone.get(poll.path)
+    assert "If not, decline." in read_text(page)
+    assert page.text.count('name="miss"') == (3 if series else 0)
+
+    page = press(phone, page, "Decline series" if series else "Decline")
+    phone.post(page.wsgi_request.path, read_form(page))
+
+    assert read_notes(phone, poll.path) == []
+
+
+def test_organizer_is_not_advised_to_decline(poll, ann, book):
+    browser = open_browser(token=ann)
+    save(browser, poll.path, free="monday.10")
+    book(attendees=[ANN])
+
+    poll.schedule()
+
+    advice = "This meeting overlaps another of your meetings on 7 Jan. You can choose another time."
+    assert read_notes(browser, poll.path) == [advice, unreserved(otherwise="")]
+    assert "Choose another time" in read_text(browser.get(poll.path))
+
+
 def test_year_of_dates_is_cut_short(poll, phone):
     poll.schedule(**at("10:00", "11:00"), repeat="weekly", until="2030-12-30")
 
@@ -298,7 +326,7 @@ def test_organizer_is_told_of_her_own_hours_only(poll, ann):
     save(browser, poll.path, free="monday.10")
 
     poll.schedule()
-    assert read_notes(browser, poll.path) == [unreserved()]
+    assert read_notes(browser, poll.path) == [unreserved(otherwise="")]
     assert read_notes(browser, f"{poll.path}?person=Dora") == []
     poll.schedule(**at("10:00", "11:00"))
     assert read_notes(browser, poll.path) == []
@@ -335,7 +363,7 @@ def test_no_other_visitor_learns_anything(poll, phone, *, ann, bob, root, dora, 
     def is_told(browser, path):
         page = browser.get(path)
         assert page.status_code == 200
-        return bool(re.search("overlap|reserved|longer free|n’t free", read_text(page)))
+        return bool(re.search("overlap|reserve your|longer free|n’t free", read_text(page)))
 
     assert [visitor for visitor, visit in visits.items() if is_told(*visit)] == []
     settings.IS_OPEN = True
