@@ -17,7 +17,11 @@ const eventData = document.getElementById("event").dataset;
 // [data-kept] are moved into the new section. A section that the page no longer has becomes empty.
 
 const getComparableHtml = (section) => section.outerHTML.replaceAll(/name="csrfmiddlewaretoken" value="\w+"/g, "");
-const servedHtmlById = new Map([...document.querySelectorAll("[data-live]")].map((section) => [section.id, getComparableHtml(section)]));
+const getLiveSections = () => [...document.querySelectorAll("[data-live]")];
+const servedHtmlById = new Map(getLiveSections().map((section) => [section.id, getComparableHtml(section)]));
+const versionById = new Map(getLiveSections().map(({ id }) => [id, eventData.version]));
+// The event's ETag does not cover this notice: reservations are written after their event, and other meetings change them.
+const getNotice = (root) => root.querySelector("#reservations")?.textContent;
 
 let lastInputAt = 0;
 for (const type of ["pointerdown", "keydown"]) addEventListener(type, () => { lastInputAt = performance.now(); });
@@ -49,14 +53,13 @@ function replaceSection(newSection) {
   if (newSection.contains(focused)) focused.focus({ preventScroll: true });
 }
 
-/** Reloads the live sections if the event's ETag has changed, or if they have a notice that the ETag does not cover. */
+/** Reloads the live sections that have news: another ETag, or another notice. Their HTML also changes with the time. */
 async function refresh() {
   if (document.hidden) return;
   const eventResponse = await fetch(eventData.source, { headers: { Accept: "application/json" } }).catch(() => null);
   const version = eventResponse?.ok && eventResponse.headers.get("ETag").replace("W/", "");
-  const hasChanged = version !== eventData.version;
-  // Reservations are written after their event, and other meetings change them too.
-  if (!version || !(hasChanged || document.getElementById("reservations"))) return;
+  const isOutdated = ({ id }) => versionById.get(id) !== version;
+  if (!version || !(getLiveSections().some(isOutdated) || getNotice(document))) return;
 
   const requestedAt = performance.now();
   const requestedName = getTabName();
@@ -64,20 +67,21 @@ async function refresh() {
   if (!newPage) return;
   if (getTabName() === requestedName) setTabName(newPage.getElementById("event").dataset.tabName ?? null);
 
-  const sections = [...document.querySelectorAll("[data-live]")].map((old) => newPage.getElementById(old.id) ?? old.cloneNode());
-  const idleSections = sections.filter(({ id }) => !isInUse(document.getElementById(id)));
-  if (idleSections.length === sections.length) eventData.version = version;
+  const getNewSection = (old) => newPage.getElementById(old.id) ?? old.cloneNode();
+  const hasNews = (old) => isOutdated(old) || getNotice(old) !== getNotice(getNewSection(old));
+  const sections = getLiveSections().filter((old) => hasNews(old) && !isInUse(old)).map(getNewSection);
   const getGridTop = () => document.querySelector("[data-painter]")?.getBoundingClientRect().top ?? 0;
   const previousGridTop = getGridTop();
-  for (const section of idleSections) {
+  for (const section of sections) {
     const html = getComparableHtml(section);
     if (html !== servedHtmlById.get(section.id)) replaceSection(section);
     servedHtmlById.set(section.id, html);
+    versionById.set(section.id, version);
   }
   updateResponseForm?.(newPage.getElementById("answer"), requestedAt);
   scrollBy(0, getGridTop() - previousGridTop); // keep the grid under the pointer
   document.dispatchEvent(new Event("sectionsreplaced"));
-  if (hasChanged && idleSections.some(({ id }) => id === "group")) renderGroup();
+  if (sections.some(({ id }) => id === "group")) renderGroup();
 }
 
 const getScheduleFields = () => [...document.querySelectorAll("#agree [data-kept] :is(input, select)")];
