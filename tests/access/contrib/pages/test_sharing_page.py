@@ -4,6 +4,7 @@ import html
 import re
 from typing import Any
 
+import django_redis
 import pytest
 from django.test import Client
 
@@ -159,6 +160,24 @@ def test_keep_mine_leaves_the_untouched_default_in_a_form_of_1_20(ann, visitor, 
 
     assert visitor.post(WEEK, get_form_data(stale), headers={"Origin": OWN_ORIGIN}).status_code == 302
     assert fetch_sharing(visitor)["rule"] == "nobody"
+
+
+def test_keep_mine_that_redis_rejects_names_no_rule(ann, visitor, api_request):
+    form = get_form_data(visitor.get(WEEK))
+    api_request("PATCH", f"/users/{ANN}", ann, {"name": "Anna"})
+    stale = visitor.post(WEEK, form | {"hours": "6.8"}, headers={"Origin": OWN_ORIGIN})
+
+    redis = django_redis.get_redis_connection()
+    redis.config_set("min-replicas-to-write", 1)
+    try:
+        failed = visitor.post(WEEK, get_form_data(stale), headers={"Origin": OWN_ORIGIN})
+    finally:
+        redis.config_set("min-replicas-to-write", 0)
+
+    assert failed.status_code == 503
+    assert re.findall("Who can see when I’m free <b[^>]*>(.*?)</b>", failed.text) == [""]
+    assert visitor.post(WEEK, get_form_data(failed), headers={"Origin": OWN_ORIGIN}).status_code == 302
+    assert fetch_sharing(visitor)["rule"] == "everyone"
 
 
 def test_form_of_an_older_release_keeps_the_rule(visitor: Client) -> None:

@@ -87,7 +87,7 @@ class WeekView(PageView):
             "title": gettext("My week"),
             "form": form,
             "has_profile_errors": any(field.errors for field in form.profile_fields),
-            "rule_label": SHARING_RULE_LABELS.get(form["rule"].value()) if "rule" in form.fields else "",
+            "rule_label": SHARING_RULE_LABELS.get(form["rule"].value(), "") if "rule" in form.fields else "",
             "next_url": get_next_url(self.request),
             "caller_email": get_caller(self.request).email,
             **build_navigation_context(email),
