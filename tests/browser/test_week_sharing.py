@@ -5,13 +5,22 @@ import requests
 
 from tests.support import commands, firefox
 from tests.support.browser import SWITCH_TAB, TIMEZONE
-from tests.support.browser_drivers import ChromiumVisitor, SeleniumVisitor, button, field, text, week_cell
+from tests.support.browser_drivers import (
+    CachingChromiumVisitor,
+    ChromiumVisitor,
+    SeleniumVisitor,
+    button,
+    field,
+    text,
+    week_cell,
+)
 from tests.support.servers import Service, eventually
 
 pytestmark = pytest.mark.extended
 
 HIDE_TAB = f"(Object.defineProperty(document, 'hidden', {{ value: true, configurable: true }}), {SWITCH_TAB})"
 SHOWN_RULE = "document.querySelector('[name=rule]:checked').value"
+SUMMARIES = "[...document.querySelectorAll('.who summary b')].map((line) => line.textContent)"
 UNDO = "//*[@data-away]//button"
 
 
@@ -26,6 +35,8 @@ def visitor(request, browser):
     if request.param == "firefox":
         with firefox.open_browser(TIMEZONE) as remote:
             yield SeleniumVisitor(remote)
+    elif request.param == "caching chromium":
+        yield CachingChromiumVisitor(request.getfixturevalue("caching_page"))
     else:
         with browser.new_page(timezone_id=TIMEZONE, locale="en-US") as page:
             page.on("dialog", lambda dialog: dialog.accept())
@@ -108,3 +119,38 @@ def test_undo_restores_the_rule_from_before_an_autosave(tab, sharing):
     tab.click(UNDO)
 
     eventually(lambda: sharing() == "everyone", "the former rule")
+
+
+def test_summaries_name_what_is_chosen_after_an_autosave_and_its_undo(tab, sharing):
+    tab.click("//input[@value='nobody']")
+    tab.click("//summary[contains(., 'Name and time zone')]")
+    tab.fill(field("Name"), "<i>Rob")
+    tab.fill(field("Search for a city"), "Tokyo")
+    tab.evaluate(HIDE_TAB)
+    tab.wait_for(UNDO)
+    assert tab.evaluate(SUMMARIES) == ["<i>Rob · Asia/Tokyo", "Nobody"]
+
+    tab.click(UNDO)
+
+    assert tab.evaluate(SUMMARIES) == [f"Bob · {TIMEZONE}", "Everyone who has logged in"]
+    eventually(lambda: sharing() == "everyone", "the former rule")
+
+
+def test_summary_names_the_rule_of_a_restored_draft(tab, sharing):
+    sharing("nobody")
+
+    tab.reload()
+
+    tab.wait_for("//*[@id='kept']")
+    assert tab.evaluate(SUMMARIES)[1] == "Everyone who has logged in"
+
+
+@pytest.mark.parametrize("visitor", ["caching chromium", "firefox"], indirect=True)
+def test_summary_names_the_autosaved_rule_after_back(tab, sharing):
+    tab.click("//input[@value='nobody']")
+    tab.click("//a[@href='/start']")
+    eventually(lambda: sharing() == "nobody", "the autosave")
+
+    tab.back()
+
+    assert tab.evaluate(SUMMARIES)[1] == "Nobody"

@@ -28,6 +28,9 @@ function resetGrid(updateFields = () => {}) {
 function restoreForm(serialized) {
   const params = new URLSearchParams(serialized);
   const getCellName = (value) => value.split("/")[0];
+  const zoneSearch = form.querySelector(".zone-search"); // it may have removed the time zone from the list
+  zoneSearch.value = "";
+  zoneSearch.dispatchEvent(new Event("input"));
   resetGrid(() => {
     for (const field of [...form.elements]) {
       const isCheckable = ["checkbox", "radio"].includes(field.type);
@@ -85,7 +88,16 @@ function restoreDraft() {
   }
 }
 
+/** Shows the chosen settings outside their fields, which may be collapsed. */
+function showSettings() {
+  const show = (selector, text) => { for (const element of form.querySelectorAll(selector)) element.textContent = text; };
+  show("[data-shown-name]", nameField.value);
+  show("[data-shown-zone]", form.elements.timezone.value);
+  show("#sharing summary b", form.querySelector("[name=rule]:checked")?.labels[0].textContent.trim() ?? "");
+}
+
 form.addEventListener("input", ({ target }) => {
+  showSettings();
   undoNotice.hidden = true;
   if (["rule", "people"].includes(target.name)) shownSharingField.value = "";
 });
