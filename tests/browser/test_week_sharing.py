@@ -154,3 +154,18 @@ def test_summary_names_the_autosaved_rule_after_back(tab, sharing):
     tab.back()
 
     assert tab.evaluate(SUMMARIES)[1] == "Nobody"
+
+
+@pytest.mark.parametrize("visitor", ["chromium"], indirect=True)
+def test_keep_mine_without_a_network_keeps_the_draft(tab, sharing, users, bob):
+    sharing("nobody")
+    tab.click(button("Save"))
+    tab.page.context.set_offline(True)
+    tab.click(button("Keep mine"))
+    tab.page.context.set_offline(False)
+
+    tab.open(f"{users.url}/week/{bob}")
+
+    tab.wait_for("//*[@id='kept']")
+    keep_mine(tab)
+    assert tab.evaluate("document.querySelector('[value=\"4.10\"]').checked")
