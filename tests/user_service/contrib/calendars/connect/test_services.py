@@ -1,7 +1,6 @@
 """Google Calendar and Microsoft 365: consent, sync and errors."""
 
 import re
-from collections.abc import Iterator
 from dataclasses import replace
 from datetime import UTC, datetime, timedelta
 from typing import Any
@@ -30,7 +29,7 @@ from tests.support.calendar_api import (
 )
 from tests.support.commands import call
 from tests.support.contract import omit_read_only_fields
-from tests.support.oauth_calendars import ACCOUNT, CLIENT, Google, Microsoft, OAuthCalendars, respond_with_error
+from tests.support.oauth_calendars import ACCOUNT, Google, Microsoft, OAuthCalendars, respond_with_error
 from tests.support.problems import assert_problem, get_field_errors
 from tests.support.stub_server import close_connection, respond_with
 from user_service.contrib.calendars import store
@@ -42,35 +41,7 @@ from user_service.contrib.calendars.sandbox.recurrence import MAX_BUSY_TIMES
 from user_service.contrib.calendars.store import get_user_calendars
 from user_service.store import users
 
-
-@pytest.fixture(autouse=True)
-def _settings(settings: Any, ann: dict[str, Any]) -> None:
-    settings.CALENDAR_KEYS = [Fernet.generate_key().decode()]
-    for name in ("GOOGLE", "MICROSOFT"):
-        setattr(settings, f"{name}_CLIENT_ID", CLIENT["client_id"])
-        setattr(settings, f"{name}_CLIENT_SECRET", CLIENT["client_secret"])
-
-
-@pytest.fixture
-def google(settings: Any) -> Iterator[Google]:
-    with Google() as started:
-        settings.GOOGLE_URL = started.url
-        started.busy["primary"] = [(NINE, NINE + HOUR)]
-        yield started
-
-
-@pytest.fixture
-def microsoft(settings: Any) -> Iterator[Microsoft]:
-    with Microsoft() as started:
-        settings.MICROSOFT_URL = started.url
-        started.add(NINE, NINE + HOUR)
-        yield started
-
-
-@pytest.fixture(params=["google", "microsoft"])
-def provider(request: pytest.FixtureRequest) -> OAuthCalendars:
-    result: OAuthCalendars = request.getfixturevalue(request.param)
-    return result
+pytestmark = pytest.mark.usefixtures("oauth_settings")
 
 
 def test_calendar_waits_for_consent_and_is_synced(client: APIClient, provider: OAuthCalendars) -> None:
