@@ -51,10 +51,14 @@ class CachedTLSAdapter(HTTPAdapter):
 
 
 class BoundedAdapter(CachedTLSAdapter):
-    """Limits a whole response to `seconds` and MAX_RESPONSE_BYTES."""
+    """Limits a whole response to `seconds` and MAX_RESPONSE_BYTES.
 
-    def __init__(self, seconds: float) -> None:
+    A shorter `connect_seconds` leaves time to try the next address of the host.
+    """
+
+    def __init__(self, seconds: float, connect_seconds: float | None = None) -> None:
         self.seconds = seconds
+        self.connect_seconds = connect_seconds or seconds
         super().__init__()
 
     def send(self, request: requests.PreparedRequest, **options: Any) -> requests.Response:  # type: ignore[override]
@@ -65,7 +69,7 @@ class BoundedAdapter(CachedTLSAdapter):
             requests.ConnectionError: The connection failed.
             requests.RequestException: The response is too large.
         """
-        options.update(stream=True, timeout=self.seconds)
+        options.update(stream=True, timeout=(self.connect_seconds, self.seconds))
         try:
             # The timeout of requests applies to each read. In gevent workers, this one covers the whole response.
             with gevent.Timeout(self.seconds):
@@ -83,11 +87,11 @@ class BoundedAdapter(CachedTLSAdapter):
         return response
 
 
-def limit_session(session: requests.Session, seconds: float) -> None:
+def limit_session(session: requests.Session, seconds: float, connect_seconds: float | None = None) -> None:
     """Make a session use BoundedAdapter, and raise requests.TooManyRedirects instead of following a redirect."""
     session.max_redirects = 0
     for scheme in ("http://", "https://"):
-        session.mount(scheme, BoundedAdapter(seconds))
+        session.mount(scheme, BoundedAdapter(seconds, connect_seconds))
 
 
 def fetch_json_object(url: str, seconds: float) -> dict[str, Any]:

@@ -12,7 +12,7 @@ from tests.support.stub_server import StubServer, respond_with
 from tests.support.work_calendar import build_work_calendar
 from user_service.contrib.calendars import settings as defaults
 from user_service.contrib.calendars.sandbox import files, runner
-from user_service.contrib.calendars.sandbox.clients import caldav, feed
+from user_service.contrib.calendars.sandbox.clients import caldav, feed, oauth_busy_times
 
 pytestmark = pytest.mark.usefixtures("calendar_keys", "ann")
 
@@ -37,6 +37,7 @@ def test_lease_outlasts_the_longest_sync() -> None:
         + 2 * runner.GRACE_SECONDS
     )
 
+    assert longest >= oauth_busy_times.ACCOUNT_TIMEOUT_SECONDS + 2 * runner.GRACE_SECONDS
     assert longest < defaults.CALENDAR_LEASE_SECONDS
 
 

@@ -11,7 +11,9 @@ import resource
 import signal
 import sys
 import threading
-from collections.abc import Callable, Sequence
+import time
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import contextmanager
 from multiprocessing.connection import Connection
 from typing import Any
 
@@ -40,6 +42,10 @@ _LIMITS = {
 }
 if sys.platform != "darwin":  # macOS rejects the limit, because a process starts with a larger address space
     _LIMITS[resource.RLIMIT_AS] = (MEMORY_BYTES, MEMORY_BYTES)
+
+
+class TimeLimitError(Exception):
+    """Raised by `limit_time`. It is no OSError, after which urllib3 would try the host's next address."""
 
 
 def run_in_sandbox(
@@ -85,6 +91,31 @@ def run_in_sandbox(
     if error:
         raise error
     return value, files
+
+
+@contextmanager
+def limit_time(seconds: float) -> Iterator[None]:
+    """Interrupt a step of a task with TimeLimitError after `seconds`, so that the task can still return a result.
+
+    This borrows the timer of the sandbox process, so the step's limit must be earlier than the task's. A DNS lookup
+    delays the error until it returns.
+    """
+
+    def interrupt(*_: object) -> None:
+        raise TimeLimitError
+
+    if seconds <= 0:
+        raise TimeLimitError
+    task_seconds, _ = signal.getitimer(signal.ITIMER_REAL)
+    task_deadline = time.monotonic() + task_seconds
+    task_handler = signal.signal(signal.SIGALRM, interrupt)
+    try:
+        signal.setitimer(signal.ITIMER_REAL, seconds)
+        yield
+    finally:
+        remaining_seconds = max(task_deadline - time.monotonic(), 0.001)  # 0 stops the timer
+        signal.setitimer(signal.ITIMER_REAL, remaining_seconds if task_seconds else 0)
+        signal.signal(signal.SIGALRM, task_handler)
 
 
 def _receive_result(receiver: Connection) -> tuple[SyncError | None, Any, list[bytes]]:

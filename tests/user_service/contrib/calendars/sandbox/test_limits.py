@@ -144,6 +144,12 @@ def sleep() -> None:
     time.sleep(600)
 
 
+def sleep_after_an_interrupted_step() -> None:
+    with pytest.raises(runner.TimeLimitError), runner.limit_time(0.01):
+        sleep()
+    sleep()
+
+
 def kill_self() -> None:
     os.kill(os.getpid(), signal.SIGKILL)
 
@@ -172,6 +178,7 @@ def return_no_json() -> tuple[object, list[bytes]]:
     ("task", "reason"),
     [
         (sleep, TOO_SLOW),
+        (sleep_after_an_interrupted_step, TOO_SLOW),
         (kill_self, UNREADABLE),
         (exit_silently, UNREADABLE),
         pytest.param(
@@ -186,7 +193,7 @@ def test_failed_process_makes_the_calendar_invalid(task, reason, capfd, monkeypa
     monkeypatch.setattr(runner, "GRACE_SECONDS", 60)  # a loaded machine starts processes late
 
     with pytest.raises(CalendarParseError, match=reason):
-        run(task, seconds=1 if task is sleep else PARSE_TIMEOUT_SECONDS)
+        run(task, seconds=1 if reason == TOO_SLOW else PARSE_TIMEOUT_SECONDS)
 
     assert "secret" not in capfd.readouterr().err
 

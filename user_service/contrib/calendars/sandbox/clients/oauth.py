@@ -21,11 +21,14 @@ from user_service.contrib.calendars.sandbox.clients.error_mapping import (
 )
 from user_service.contrib.calendars.sandbox.clients.http import get_origin
 from user_service.contrib.calendars.sandbox.exceptions import RetryableSyncError, SyncError, TransientSyncError
-from user_service.contrib.lib.http import limit_session
+from user_service.contrib.calendars.sandbox.runner import TimeLimitError, limit_time
+from user_service.contrib.lib.http import BoundedAdapter, limit_session
 
 PROVIDER_NAMES: dict[str, str] = {CalendarKind.GOOGLE: "Google Calendar", CalendarKind.MICROSOFT: "Microsoft 365"}
 PRIMARY_CALENDAR = "primary"  # the id of an account's default calendar
 REQUEST_TIMEOUT_SECONDS = 5.0
+# For busy times. Nobody waits for these, and a full calendar can take over ten seconds.
+SYNC_REQUEST_TIMEOUT_SECONDS = 20.0
 MAX_PAGES = 20
 
 # An access token is refreshed this long before it expires.
@@ -84,15 +87,15 @@ class OAuthClient(OAuth2Session):  # type: ignore[misc]  # Authlib has no types
 class AccountClient(OAuthClient):
     """A client for one account. Store its `credentials` afterwards, even after an error: it may have refreshed them.
 
-    `now` is in seconds since the epoch. No request starts after `timeout` seconds.
+    `now` is in seconds since the epoch. No request starts after the `deadline`, which is `timeout` seconds away.
     """
 
     def __init__(self, app: OAuthApp, credentials: CalendarCredentials, now: int, timeout: float) -> None:
         super().__init__(app)
         self.credentials = credentials
         self.provider = PROVIDER_NAMES[app.kind]
+        self.deadline = time.monotonic() + timeout
         self._now = now
-        self._deadline = time.monotonic() + timeout
         self._has_fresh_token = False
         self._token_retry_after = 0
         self.register_compliance_hook("refresh_token_response", self._save_retry_after)
@@ -106,7 +109,7 @@ class AccountClient(OAuthClient):
             AccountAccessError: The account's tokens do not work.
             SyncError: Any other error.
         """
-        if time.monotonic() > self._deadline:
+        if time.monotonic() > self.deadline:
             raise TransientSyncError(f"{self.provider} does not answer in time.")
         if not self.token:
             self._refresh_access_token()
@@ -158,6 +161,29 @@ class AccountClient(OAuthClient):
         """Save the Retry-After of a token response, because Authlib's exceptions carry no headers."""
         self._token_retry_after = parse_retry_after(response.headers)
         return response
+
+
+class SyncClient(AccountClient):
+    """The client of a sandbox task. It waits longer for the API, and ends every request by the `deadline`."""
+
+    def __init__(self, app: OAuthApp, credentials: CalendarCredentials, now: int, timeout: float) -> None:
+        super().__init__(app, credentials, now, timeout)
+        limit_session(self, SYNC_REQUEST_TIMEOUT_SECONDS, connect_seconds=REQUEST_TIMEOUT_SECONDS)
+        self.mount(app.token_url, BoundedAdapter(REQUEST_TIMEOUT_SECONDS))
+
+    def send(self, request: requests.PreparedRequest, **options: Any) -> requests.Response:
+        """Limit the whole response. The sandbox has no gevent, so BoundedAdapter limits only each read."""
+        try:
+            with limit_time(min(SYNC_REQUEST_TIMEOUT_SECONDS, self.deadline - time.monotonic())):
+                response: requests.Response = super().send(request, **options)
+        except TimeLimitError:
+            raise requests.Timeout(request=request) from None
+        return response
+
+    def _refresh_access_token(self) -> None:
+        if time.monotonic() + REQUEST_TIMEOUT_SECONDS > self.deadline:  # the rotated token could arrive too late
+            raise TransientSyncError(f"{self.provider} does not answer in time.")
+        super()._refresh_access_token()
 
 
 def translate_token_error(app: OAuthApp, exc: Exception) -> SyncError:

@@ -1,5 +1,6 @@
 """Fetches the busy times of an account from the Google Calendar API or Microsoft Graph."""
 
+import time
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from datetime import datetime
@@ -16,10 +17,10 @@ from user_service.contrib.calendars.sandbox.clients.error_mapping import API_ERR
 from user_service.contrib.calendars.sandbox.clients.oauth import (
     PRIMARY_CALENDAR,
     PROVIDER_NAMES,
-    REQUEST_TIMEOUT_SECONDS,
     AccountAccessError,
     AccountClient,
     OAuthApp,
+    SyncClient,
     iter_items,
 )
 from user_service.contrib.calendars.sandbox.exceptions import (
@@ -30,10 +31,12 @@ from user_service.contrib.calendars.sandbox.exceptions import (
 )
 from user_service.ical.tzid import resolve_timezone
 
-# The sandbox's time limit for an account.
-ACCOUNT_TIMEOUT_SECONDS = 25.0
-# No request starts after this time, so that the last one ends a second before the time limit.
-DEADLINE_SECONDS = ACCOUNT_TIMEOUT_SECONDS - REQUEST_TIMEOUT_SECONDS - 1
+# The sandbox's time limit for an account: that of a feed and its parsing together.
+ACCOUNT_TIMEOUT_SECONDS = 45.0
+# All requests end by this time. The margin is for returning the tokens and the calendars fetched so far.
+DEADLINE_SECONDS = ACCOUNT_TIMEOUT_SECONDS - 2
+# The share of the remaining time that a Microsoft calendar leaves to those after it, however many pages it has.
+SPARED_TIME_SHARE = 0.1
 # The window of one free/busy query. Google documents no maximum, but errors are reported beyond 90 days.
 GOOGLE_QUERY_MINUTES = 60 * DAY_MINUTES
 EVENTS_PER_PAGE = 1000
@@ -87,13 +90,18 @@ def fetch_account(
     `previous_busy` has the last synced busy times of each selected calendar, by id. `now` is in seconds since the
     epoch. Errors are returned, not raised, so that refreshed tokens are not lost.
     """
-    client = AccountClient(app, credentials, now, DEADLINE_SECONDS)
+    client = SyncClient(app, credentials, now, DEADLINE_SECONDS)
     fetchers = {CalendarKind.GOOGLE: _fetch_google, CalendarKind.MICROSOFT: _fetch_microsoft}
     fetch_busy_times = fetchers[CalendarKind(app.kind)]
+    fetched = _FetchProgress(options.start)
     try:
-        fetched = fetch_busy_times(client, previous_busy, options)
+        fetch_busy_times(client, previous_busy, options, fetched)
     except AccountAccessError as exc:
-        fetched = _FetchProgress(options.start, errors=dict.fromkeys(previous_busy, exc.error))
+        if not isinstance(exc.error, TransientSyncError):  # unlike an outage, lost access fails the whole account
+            fetched = _FetchProgress(options.start)
+        for calendar_id in previous_busy:
+            if calendar_id not in fetched.busy_times:
+                fetched.errors[calendar_id] = exc.error
     except SyncError as exc:
         fetched = _FetchProgress(options.start, errors=dict.fromkeys(previous_busy, exc))
     except _MALFORMED_JSON_ERRORS:
@@ -110,13 +118,12 @@ def fetch_account(
 
 
 def _fetch_google(
-    client: AccountClient, previous_busy: Mapping[str, Intervals], options: FetchOptions
-) -> _FetchProgress:
+    client: AccountClient, previous_busy: Mapping[str, Intervals], options: FetchOptions, fetched: _FetchProgress
+) -> None:
     """Query all calendars together, GOOGLE_QUERY_MINUTES at a time.
 
     An error in the first query is raised. After an error in a later one, the result covers only the time before it.
     """
-    fetched = _FetchProgress(covers_until=options.start)
     busy_by_id = dict(previous_busy)
     items = [{"id": calendar_id} for calendar_id in previous_busy]
     for start in range(options.start, options.end, GOOGLE_QUERY_MINUTES):
@@ -139,7 +146,6 @@ def _fetch_google(
             busy_by_id[calendar_id] = merge([*clip(old_busy, 0, start), *new_busy, *clip(old_busy, end, FOREVER)])
             fetched.busy_times[calendar_id] = busy_by_id[calendar_id], 0
         fetched.covers_until = end
-    return fetched
 
 
 def _parse_google_busy_times(
@@ -167,10 +173,11 @@ def _parse_google_busy_times(
 
 
 def _fetch_microsoft(
-    client: AccountClient, previous_busy: Mapping[str, Intervals], options: FetchOptions
-) -> _FetchProgress:
+    client: AccountClient, previous_busy: Mapping[str, Intervals], options: FetchOptions, fetched: _FetchProgress
+) -> None:
     """Fetch the events of one calendar at a time. After an error with Retry-After, the rest get the same error."""
-    fetched = _FetchProgress(covers_until=options.end)
+    fetched.covers_until = options.end
+    account_deadline = client.deadline
     throttled: SyncError | None = None
     params = {
         "startDateTime": _format_minute(options.start),
@@ -178,10 +185,12 @@ def _fetch_microsoft(
         "$select": "start,end,showAs,isAllDay,isCancelled,responseStatus,iCalUId",
         "$top": EVENTS_PER_PAGE,
     }
-    for calendar_id in previous_busy:
+    for number, calendar_id in enumerate(previous_busy, 1):
         if throttled:
             fetched.errors[calendar_id] = throttled
             continue
+        spared_share = SPARED_TIME_SHARE if number < len(previous_busy) else 0
+        client.deadline = account_deadline - spared_share * (account_deadline - time.monotonic())
         path = "" if calendar_id == PRIMARY_CALENDAR else f"/calendars/{quote(calendar_id, safe='')}"
         url = f"{client.app.api_url}{path}/calendarView"
         try:
@@ -201,7 +210,6 @@ def _fetch_microsoft(
                 unread_events += 1
         fetched.busy_times[calendar_id] = merge((start, end) for start, end, _ in appointments), unread_events
         fetched.appointments[calendar_id] = appointments
-    return fetched
 
 
 def _is_microsoft_event_busy(event: dict[str, Any], options: FetchOptions) -> bool:
