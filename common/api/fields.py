@@ -14,7 +14,14 @@ from rest_framework.exceptions import ValidationError
 from rest_framework.fields import empty
 from rest_framework.utils.html import is_html_input
 
-from common.api.emails import EMAIL_MAX_LENGTH, MAX_EMAILS, QUOTED_EMAIL, parse_email, parse_stored_email
+from common.api.emails import (
+    EMAIL_MAX_LENGTH,
+    MAX_EMAILS,
+    QUOTED_EMAIL,
+    explain_list_item_error,
+    parse_email,
+    parse_stored_email,
+)
 from common.api.limits import MAX_ERRORS
 from common.domain import timezones, window
 from common.domain.recurrence import FREQUENCIES
@@ -232,6 +239,9 @@ class EmailListField(serializers.ListField):
     """
 
     child = EmailField()
+    default_error_messages = {
+        "several": gettext_lazy("Separate the addresses with commas. In JSON, send each as its own item of the list.")
+    }
 
     def __init__(self, *, allow_empty: bool = True, **kwargs: Any) -> None:
         super().__init__(allow_empty=allow_empty, min_length=None if allow_empty else 1, **kwargs)
@@ -263,7 +273,7 @@ class EmailListField(serializers.ListField):
             try:
                 emails.add(parse_stored_email(text) if isinstance(text, str) else self.child.to_internal_value(text))
             except ValidationError as exc:
-                errors[index] = exc.detail
+                errors[index] = explain_list_item_error(text, exc, str(self.error_messages["several"])).detail
                 if len(errors) == MAX_ERRORS:
                     break
         if errors:

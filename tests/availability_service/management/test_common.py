@@ -110,3 +110,9 @@ def test_error_about_user_service_names_its_expected_address() -> None:
         f"Is W2Meet running? user-service should be at {HOST}:{port}. "
         "If it runs elsewhere, set USER_SERVICE_URL or USER_SERVICE_PORT.\n"
     )
+
+
+@pytest.mark.parametrize("separator", ["; ", "\n"])
+def test_wrong_separator_between_attendees_names_the_right_one(separator):
+    assert "Separate the addresses with commas." in common(f"{ANN}{separator}{BOB}", *WINDOW).err
+    assert common(f"{ANN},{BOB}", *WINDOW).code == 0

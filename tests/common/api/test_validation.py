@@ -124,6 +124,30 @@ def test_error_about_an_unencoded_plus_explains_the_encoding(client: APIClient) 
     )
 
 
+@pytest.mark.parametrize("separator", ["; ", ";", " ", "\n", "\r\n", "\t", "|", " and ", "、"])
+@pytest.mark.parametrize(("count", "code"), [(2, "invalid"), (6, "invalid"), (30, "max_length")])
+def test_error_about_several_emails_in_one_item_explains_how_to_separate_them(client, separator, count, code):
+    data = {"text": "a", "emails": [separator.join(["kim@example.org"] * count)]}
+
+    for response in (client.get("/echo", data), client.post("/echo", data, format="json")):
+        (error,) = response.json()["errors"]
+        assert (error["field"], error["code"]) == ("emails[0]", code)
+        assert error["message"] == "Separate the addresses with commas. In JSON, send each as its own item of the list."
+
+
+@pytest.mark.parametrize("email", ["kim@@example.org", "kim@lee@example.org", '"kim@home;lee"@example', "kim@c.de;"])
+def test_error_about_one_email_names_no_separator(client, email):
+    (error,) = client.get("/echo", {"text": "a", "emails": email}).json()["errors"]
+
+    assert error["message"] == "Enter a valid email address."
+
+
+def test_quoted_email_may_look_like_several(client):
+    email = '"kim@example.org;lee"@example.org'
+
+    assert client.get("/echo", {"text": "a", "emails": email}).json()["emails"] == [email]
+
+
 @pytest.mark.parametrize("email", ["a+b@c.de", "o'neill@c.de", "a/b@c.de", "a%b@c.de", "a{&?#}@c.de", "a@exämple.org"])
 def test_emails_may_contain_special_characters(client: APIClient, email: str) -> None:
     assert client.get("/echo", {"text": "a", "emails": email}).json()["emails"] == [email]

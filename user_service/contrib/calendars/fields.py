@@ -7,7 +7,7 @@ from drf_spectacular.utils import extend_schema_field
 from rest_framework import serializers
 from rest_framework.exceptions import ErrorDetail, ValidationError
 
-from common.api.emails import parse_email
+from common.api.emails import explain_list_item_error, parse_email
 from common.api.fields import DateOrDateTimeField, TextField
 from common.api.limits import MAX_ERRORS
 from common.domain.intervals import Intervals, merge
@@ -47,7 +47,12 @@ class OwnerEmailsField(TextField):
     """Comma-separated emails. They are normalized, and duplicates are removed."""
 
     def to_internal_value(self, data: Any) -> str:
-        emails = [parse_email(email) for email in super().to_internal_value(data).split(",") if email.strip()]
+        emails = []
+        for item in filter(str.strip, super().to_internal_value(data).split(",")):
+            try:
+                emails.append(parse_email(item))
+            except ValidationError as exc:
+                raise explain_list_item_error(item, exc, "Separate the addresses with commas.") from None
         if len(emails) > MAX_OWNER_EMAILS:
             raise ValidationError(f"At most {MAX_OWNER_EMAILS} addresses.", code="too_many")
         return ",".join(dict.fromkeys(emails))

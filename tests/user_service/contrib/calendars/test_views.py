@@ -570,3 +570,11 @@ def test_empty_file_is_rejected(client: APIClient, ann: dict[str, Any], path: st
     sent = client.generic("PUT", path, "", media_type)
 
     assert_problem(sent, 400, "This is not a calendar: it is empty.", code="parse-error")
+
+
+def test_wrong_separator_between_owners_names_the_right_one(client):
+    body = {"kind": "feed", "url": "https://example.org/a.ics", "owner": "kim@example.org; lee@example.org"}
+
+    (error,) = client.put(WORK, body, format="json").json()["errors"]
+
+    assert (error["field"], error["message"]) == ("owner", "Separate the addresses with commas.")
