@@ -80,7 +80,9 @@ class ScheduleSerializer(SlotSerializer, SeriesFieldsSerializer):
         required=False,
         max_length=MAX_PARTICIPANTS,
         help_text="Only schedule the event if these participants are free: their names, or `true` for the required "
-        "participants, which are all of them unless the event names some. By default, this is not checked.",
+        "participants, which are all of them unless the event names some. A response that follows a user's week is "
+        "checked against that user's availability, calendars and meetings. For any other, only its own hours count. "
+        "By default, nobody is checked.",
         style={"text_format": _SELECTION_TEXT},
     )
     buffer = BufferField()
