@@ -69,6 +69,16 @@ def test_calendar_that_hangs_or_trickles_leaves_time_for_the_next(client, accoun
     assert has_latest_refresh_token(account)
 
 
+def test_three_calendars_that_hang_leave_time_for_a_fourth(client, microsoft):
+    names = ["a", "b", "c"]
+    microsoft.others = {name: [] for name in names}
+    connect(client, microsoft, calendars=[*names, "primary"])
+    microsoft.next = {microsoft.calendar_view_path(name): [microsoft.hang] for name in names}
+    delay(microsoft, 0, 0, 0, 1)
+
+    assert list_missing(sync_again(client)) == names
+
+
 def test_calendar_with_too_many_slow_pages_leaves_time_for_the_next(client, account):
     account.events, account.max_page_size = account.events * 3, 1
     delay(account, 16, 16, 16)
@@ -79,7 +89,7 @@ def test_calendar_with_too_many_slow_pages_leaves_time_for_the_next(client, acco
 
 def test_token_and_calendars_are_stored_if_time_runs_out_after_a_slow_401(client, account):
     account.next[account.calendar_view_path("trips")] = [UNAUTHORIZED, account.hang]
-    delay(account, 0, 16, 16, 3)
+    delay(account, 0, 13, 13, 1)
 
     assert list_missing(sync_again(client)) == ["trips"]
     assert busy(client) == [interval(0, 1), interval(2, 3)]
@@ -108,7 +118,7 @@ def test_google_keeps_the_first_weeks_if_a_token_request_hangs(client, google):
     assert connect(client, google)["state"] == "failing"  # so the next sync is a full one, with a stored token
     google.next = {google.api_path: [None, UNAUTHORIZED], google.token_path: [google.hang]}
 
-    assert sync_again(client)["state"] == "ok"
+    assert list_missing(sync_again(client)) == ["primary"]
     assert busy(client) == [interval(0, 1)]
 
 

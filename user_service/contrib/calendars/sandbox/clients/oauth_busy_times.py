@@ -35,8 +35,8 @@ from user_service.ical.tzid import resolve_timezone
 ACCOUNT_TIMEOUT_SECONDS = 45.0
 # All requests end by this time. The margin is for returning the tokens and the calendars fetched so far.
 DEADLINE_SECONDS = ACCOUNT_TIMEOUT_SECONDS - 2
-# The share of the remaining time that a Microsoft calendar leaves to those after it, however many pages it has.
-SPARED_TIME_SHARE = 0.1
+# A Microsoft calendar leaves this time to those after it, or half of the remaining time if that is less.
+SPARED_SECONDS = 8.0
 # The window of one free/busy query. Google documents no maximum, but errors are reported beyond 90 days.
 GOOGLE_QUERY_MINUTES = 60 * DAY_MINUTES
 EVENTS_PER_PAGE = 1000
@@ -100,7 +100,7 @@ def fetch_account(
         if not isinstance(exc.error, TransientSyncError):  # unlike an outage, lost access fails the whole account
             fetched = _FetchProgress(options.start)
         for calendar_id in previous_busy:
-            if calendar_id not in fetched.busy_times:
+            if calendar_id not in fetched.busy_times or fetched.covers_until < options.end:
                 fetched.errors[calendar_id] = exc.error
     except SyncError as exc:
         fetched = _FetchProgress(options.start, errors=dict.fromkeys(previous_busy, exc))
@@ -189,8 +189,9 @@ def _fetch_microsoft(
         if throttled:
             fetched.errors[calendar_id] = throttled
             continue
-        spared_share = SPARED_TIME_SHARE if number < len(previous_busy) else 0
-        client.deadline = account_deadline - spared_share * (account_deadline - time.monotonic())
+        client.deadline = account_deadline
+        if number < len(previous_busy):
+            client.deadline -= min(SPARED_SECONDS, (account_deadline - time.monotonic()) / 2)
         path = "" if calendar_id == PRIMARY_CALENDAR else f"/calendars/{quote(calendar_id, safe='')}"
         url = f"{client.app.api_url}{path}/calendarView"
         try:
