@@ -169,3 +169,13 @@ def test_keep_mine_without_a_network_keeps_the_draft(tab, sharing, users, bob):
     tab.wait_for("//*[@id='kept']")
     keep_mine(tab)
     assert tab.evaluate("document.querySelector('[value=\"4.10\"]').checked")
+
+
+def test_week_is_not_called_saved_beside_an_unsaved_rule(tab):
+    tab.click(button("Save"))
+    tab.wait_for(text("Your week is saved."))
+    tab.click("//summary[contains(., 'Who can see')]")
+
+    tab.click("//input[@value='nobody']")
+
+    assert "Your week is saved." not in tab.evaluate("document.body.innerText")
