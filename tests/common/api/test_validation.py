@@ -135,11 +135,17 @@ def test_error_about_several_emails_in_one_item_explains_how_to_separate_them(cl
         assert error["message"] == "Separate the addresses with commas. In JSON, send each as its own item of the list."
 
 
-@pytest.mark.parametrize("email", ["kim@@example.org", "kim@lee@example.org", '"kim@home;lee"@example', "kim@c.de;"])
+@pytest.mark.parametrize("email", ["kim@@example.org", "kim@lee@example.org", '"kim@home;lee"@example'])
 def test_error_about_one_email_names_no_separator(client, email):
     (error,) = client.get("/echo", {"text": "a", "emails": email}).json()["errors"]
 
     assert error["message"] == "Enter a valid email address."
+
+
+def test_semicolon_that_a_form_leaves_after_an_email_is_a_wrong_separator(client):
+    (error,) = client.get("/echo", {"text": "a", "emails": ["kim@example.org;", "lee@example.org"]}).json()["errors"]
+
+    assert error["message"].startswith("Separate the addresses with commas.")
 
 
 def test_quoted_email_may_look_like_several(client):
