@@ -2,10 +2,13 @@
 
 from collections.abc import Iterator
 from ipaddress import ip_network
+from typing import Any
 
 import pytest
 from cryptography.fernet import Fernet
 from django.test import override_settings
+
+from tests.support.oauth_calendars import CLIENT
 
 
 @pytest.fixture
@@ -15,3 +18,11 @@ def calendar_keys() -> Iterator[None]:
         CALENDAR_KEYS=[Fernet.generate_key().decode()], CALENDAR_PRIVATE_NETWORKS=[ip_network("127.0.0.0/8")]
     ):
         yield
+
+
+@pytest.fixture
+def oauth_settings(settings: Any, ann: dict[str, Any]) -> None:
+    settings.CALENDAR_KEYS = [Fernet.generate_key().decode()]
+    for name in ("GOOGLE", "MICROSOFT"):
+        setattr(settings, f"{name}_CLIENT_ID", CLIENT["client_id"])
+        setattr(settings, f"{name}_CLIENT_SECRET", CLIENT["client_secret"])

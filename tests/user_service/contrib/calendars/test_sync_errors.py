@@ -16,7 +16,6 @@ from typing import Any
 import django_redis
 import pytest
 import time_machine
-from cryptography.fernet import Fernet
 from django.test import Client
 from rest_framework.test import APIClient
 
@@ -36,7 +35,7 @@ from tests.support.calendar_api import (
 )
 from tests.support.calendar_providers import PASSWORD, USERNAME, CalDAVProvider, link, multistatus, response
 from tests.support.calendar_providers import calendar as properties
-from tests.support.oauth_calendars import CLIENT, Google, Microsoft, respond_with_error
+from tests.support.oauth_calendars import Google, Microsoft, respond_with_error
 from tests.support.stub_server import Behavior, StubServer, close_connection, in_sequence, respond_with
 from user_service.store import keys
 
@@ -45,12 +44,8 @@ RETRY = "Retry-After: 2.128"
 
 
 @pytest.fixture(autouse=True)
-def _settings(settings: Any, ann: dict[str, Any]) -> None:
-    settings.CALENDAR_KEYS = [Fernet.generate_key().decode()]
+def _settings(settings: Any, oauth_settings: None) -> None:
     settings.CALENDAR_PRIVATE_NETWORKS = [ip_network("127.0.0.1/32")]
-    for name in ("GOOGLE", "MICROSOFT"):
-        setattr(settings, f"{name}_CLIENT_ID", CLIENT["client_id"])
-        setattr(settings, f"{name}_CLIENT_SECRET", CLIENT["client_secret"])
 
 
 @pytest.fixture

@@ -4,18 +4,9 @@ from collections.abc import Iterator
 from typing import Any
 
 import pytest
-from cryptography.fernet import Fernet
 
 from tests.support.calendar_api import HOUR, NINE
-from tests.support.oauth_calendars import CLIENT, Google, Microsoft, OAuthCalendars
-
-
-@pytest.fixture
-def oauth_settings(settings: Any, ann: dict[str, Any]) -> None:
-    settings.CALENDAR_KEYS = [Fernet.generate_key().decode()]
-    for name in ("GOOGLE", "MICROSOFT"):
-        setattr(settings, f"{name}_CLIENT_ID", CLIENT["client_id"])
-        setattr(settings, f"{name}_CLIENT_SECRET", CLIENT["client_secret"])
+from tests.support.oauth_calendars import Google, Microsoft, OAuthCalendars
 
 
 @pytest.fixture
