@@ -1,12 +1,17 @@
 """Google and Microsoft respond slowly, or never. These tests wait for the real time limits."""
 
+import socket
+
 import pytest
 
 from tests.support.calendar_api import HOUR, NINE, busy, connect, interval, sync_again
 from tests.support.oauth_calendars import respond_with_error
+from tests.support.stub_server import HOST, StubServer, respond_with
+from user_service.contrib.calendars.connect.providers import get_oauth_app
 from user_service.contrib.calendars.connect.selection import list_choices
 from user_service.contrib.calendars.crypto import decrypt_credentials
 from user_service.contrib.calendars.exceptions import CalendarListUnavailable
+from user_service.contrib.calendars.sandbox.clients.oauth import SyncClient
 from user_service.contrib.calendars.store import get_user_calendars
 
 pytestmark = [pytest.mark.extended, pytest.mark.usefixtures("oauth_settings")]
@@ -127,6 +132,24 @@ def test_access_that_is_revoked_during_a_sync_refuses_the_whole_account(client, 
     account.token_behavior = respond_with_error("400 Bad Request", "invalid_grant")
 
     assert sync_again(client)["state"] == "refused"
+
+
+@pytest.mark.usefixtures("microsoft")
+def test_address_that_drops_connections_leaves_time_for_the_next(monkeypatch):
+    sync_client = SyncClient(get_oauth_app("microsoft"), {"access_token": "a", "expires_at": 3600}, now=0, timeout=20)
+    with (
+        sync_client,
+        StubServer() as working,
+        socket.create_server((HOST, 0), backlog=0) as full,
+        socket.create_connection(full.getsockname()),  # fills the queue: the kernel now drops new connections
+        monkeypatch.context() as patch,
+    ):
+        working.behave = respond_with({"value": []})
+        resolve = socket.getaddrinfo
+        dropping = resolve(*full.getsockname(), type=socket.SOCK_STREAM)
+        patch.setattr(socket, "getaddrinfo", lambda *args: dropping + resolve(*args))
+
+        assert sync_client.fetch_json("GET", working.url) == {"value": []}
 
 
 def test_list_of_calendars_keeps_its_limit(account):
