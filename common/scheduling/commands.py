@@ -13,7 +13,7 @@ from common.api.exceptions import DownstreamClientError
 from common.domain.group import EmptyReason, Segment
 from common.domain.timezones import weekday_name
 from common.management.base import ServiceCommand
-from common.scheduling.formatting import format_blockers, format_empty_reason, to_datetime
+from common.scheduling.formatting import format_blockers, format_calendar_notes, format_empty_reason, to_datetime
 from common.scheduling.models import CommonTime
 
 
@@ -35,6 +35,11 @@ def use_token_from_env() -> Iterator[None]:
 
 class QueryCommand(ServiceCommand):
     """A command that prints the result of an availability query."""
+
+    def warn_incomplete_calendars(self, common_time: CommonTime) -> None:
+        """Print on standard error whose busy time may be missing. Call it first: a closed pipe ends the command."""
+        for note in format_calendar_notes(common_time):
+            self.warn(note)
 
     def warn_empty_reason(self, common_time: CommonTime, reason: EmptyReason, align: int | None = None) -> None:
         """Print on standard error why nothing was found, and which attendees prevent common time."""

@@ -1,0 +1,43 @@
+"""The warnings of the command suggest about incomplete calendars."""
+
+import json
+
+import pytest
+import requests
+
+from tests.support.commands import call
+from tests.support.factories import email
+
+ANN = email("ann")
+
+
+@pytest.fixture(autouse=True)
+def _ann(store_user, availability):
+    store_user("ann", "monday 09-11")
+
+
+def add_unread_calendar(users):
+    upload = {"data": b"BEGIN:VCALENDAR", "headers": {"Content-Type": "text/calendar"}}
+    assert requests.put(f"{users.url}/users/{ANN}/calendars/file", **upload, timeout=30).ok  # no worker reads it
+
+
+@pytest.mark.parametrize("options", [[], ["--repeat", "weekly"], ["--duration", "180"]])
+def test_incomplete_calendar_only_adds_a_line_to_standard_error(users, options):
+    arguments = ["suggest", ANN, "--start", "2030-01-07", *options]
+    before = call(*arguments)
+    add_unread_calendar(users)
+
+    as_text, as_json = call(*arguments), call(*arguments, "--json")
+
+    assert as_text == (0, before.out, f"A calendar of Ann has not been synced yet.\n{before.err}")
+    assert (json.loads(as_json.out)["calendars"]["unread"], as_json.err) == ([ANN], "")
+
+
+def test_warning_for_an_event_names_nobody(users):
+    poll = {"title": "Lunch", "timezone": "UTC", "dates": ["2030-01-07"], "start": "09:00", "end": "12:00"}
+    event_id = requests.post(f"{users.url}/events", json=poll, timeout=30).json()["id"]
+    assert requests.put(f"{users.url}/events/{event_id}/people/Ann", json={"email": ANN}, timeout=30).ok
+    before = call("suggest", "--event", event_id)
+    add_unread_calendar(users)
+
+    assert call("suggest", "--event", event_id) == (0, before.out, "A calendar of someone is only partly synced.\n")
