@@ -116,7 +116,8 @@ class SyncState:
         caldav_state: The discovery result and the sync tokens of the CalDAV client.
         timezone: The user's time zone when `caldav_state` was stored.
         encrypted_names: The names of all calendars of a CalDAV account.
-        full_sync_due: When Google is next queried for the whole window, in seconds since the epoch.
+        full_sync_due: When Google is next queried for the whole window, in seconds since the epoch. None until a
+            full sync has been complete.
         unknown_fields: Top-level JSON keys that a later release has stored. `encode` preserves them.
         unknown_notes: Such keys inside the JSON object `notes`. `encode` preserves them too.
     """

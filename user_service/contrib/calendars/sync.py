@@ -289,8 +289,10 @@ def sync_oauth_account(calendar: Calendar, user: User, start: int, end: int) -> 
     if is_partial_sync:
         if calendar.covers:  # the later busy times of the last full sync still apply
             covers_until = max(covers_until, calendar.covers[1])
-    elif covers_until == end:
-        sync_state = replace(sync_state, full_sync_due=now + DAY_MINUTES * 60)
+    else:
+        # An incomplete full sync is repeated. A partial one would clear its errors without fetching what it has missed.
+        is_complete = covers_until == end and not errors
+        sync_state = replace(sync_state, full_sync_due=now + DAY_MINUTES * 60 if is_complete else None)
     for calendar_id, (pairs, unread_events) in account["busy_times"].items():
         appointments = account["appointments"].get(calendar_id, ())
         busy_times[calendar_id] = _to_remote_busy_times(pairs, unread_events, appointments)

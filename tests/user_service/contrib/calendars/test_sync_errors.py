@@ -194,6 +194,49 @@ def test_error_in_a_later_google_query_keeps_the_next_weeks(client: APIClient, g
     assert busy(client) == [interval(0, 1), interval(2400, 2401)]
 
 
+def test_google_calendar_that_failed_in_a_later_query_is_fetched_again(client: APIClient, google: Google) -> None:
+    far = NINE + timedelta(days=200)
+    google.busy[TEAM].append((far, far + HOUR))
+    failed = {"errors": [{"domain": "global", "reason": "internalError"}], "busy": []}
+    fourth_response = respond_with({"calendars": {"primary": {"busy": []}, TEAM: failed}})
+    google.next[google.api_path] = [None, None, None, fourth_response]
+    work = connect(client, google, calendars=["primary", TEAM])
+    assert [item["name"] for item in work["missing"]] == [TEAM]
+
+    assert sync_again(client)["missing"] == []
+
+    assert busy(client) == [interval(0, 1), interval(2, 3), interval(4800, 4801)]
+
+
+def test_refresh_completes_a_google_sync_that_was_cut_after_a_new_selection(client: APIClient, google: Google) -> None:
+    far = NINE + timedelta(days=200)
+    google.busy[TEAM].append((far, far + HOUR))
+    connect(client, google)
+    google.next[google.api_path] = [None, respond_with_error("503 Service Unavailable", {"code": 503})]
+    put(client, WORK, {"kind": "google", "calendars": ["primary", TEAM]})
+    sync_due()
+    assert get_work_calendar(client)["covers"]["end"] < f"{far:%Y-%m-%d}"
+
+    assert sync_again(client)["covers"]["end"] > f"{far:%Y-%m-%d}"
+
+    assert interval(4800, 4801) in busy(client)
+
+
+def test_every_google_sync_is_full_while_a_calendar_stays_missing(client: APIClient, google: Google) -> None:
+    def count_queries_of_a_sync() -> int:
+        google.received.clear()
+        sync_again(client)
+        return google.paths.count(google.api_path)
+
+    google.errors[TEAM] = "notFound"
+    connect(client, google, calendars=["primary", TEAM])
+    assert [count_queries_of_a_sync() for _ in range(2)] == [7, 7]
+
+    put(client, WORK, {"kind": "google", "calendars": ["primary"]})
+
+    assert [count_queries_of_a_sync() for _ in range(2)] == [7, 1]
+
+
 @pytest.mark.long
 def test_microsoft_error_is_reported_and_recovers(client: APIClient, microsoft: Microsoft) -> None:
     connect(client, microsoft, calendars=["primary", "team"])
