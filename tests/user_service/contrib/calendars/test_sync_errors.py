@@ -449,6 +449,25 @@ def test_user_selects_which_caldav_calendars_are_synced(client: APIClient, dav: 
     assert busy(client) == [interval(2, 3), interval(4, 5)]
 
 
+@pytest.mark.parametrize(
+    ("stored", "keeps_selection"),
+    [({"password": "revoked"}, True), ({}, True), ({"username": "lee"}, False), ({"calendar": "gone"}, False)],
+)
+def test_account_that_is_entered_again_on_the_page_keeps_its_caldav_selection(client, dav, stored, keeps_selection):
+    account = {"url": dav.url, "username": USERNAME, "password": PASSWORD}
+    body = {"kind": "caldav", "calendar": "team"} | account | stored
+    body["calendars"] = [f"{dav.url}/ann/{body.pop('calendar')}/"]
+    assert put(client, WORK, body).status_code == 202
+    sync_due()
+    form = {"add": "caldav", "name": "work", "may_replace": "on"} | account | {"url": f"{dav.url}/"}
+
+    assert Client().post("/week/ann@example.org/calendars", form).status_code == 302
+    sync_due()
+
+    team = [interval(2, 3), interval(4, 5)]
+    assert busy(client) == (team if keeps_selection else [interval(0, 1), *team])
+
+
 def test_event_that_a_caldav_server_cannot_send_does_not_affect_the_others(client: APIClient, dav: DAV) -> None:
     dav.listed["team"] = response("/ann/team/", properties(displayname("team"), version="2"))
     with override_route(dav, "REPORT /ann/team/", events(event(2, 3), event(6, 7), broken="HTTP/1.1 500 Oops")):

@@ -4,6 +4,7 @@ import time
 from collections.abc import Collection
 from dataclasses import replace
 from typing import NamedTuple
+from urllib.parse import urlsplit
 
 from rest_framework.exceptions import ParseError
 
@@ -11,10 +12,16 @@ from user_service.contrib.calendars import services, store
 from user_service.contrib.calendars.connect.providers import get_oauth_app
 from user_service.contrib.calendars.connect.services import save_connection
 from user_service.contrib.calendars.crypto import decrypt, decrypt_credentials, encrypt_credentials
-from user_service.contrib.calendars.exceptions import CalendarListUnavailable
-from user_service.contrib.calendars.models import ACCOUNT_KINDS, MAX_SELECTED_CALENDARS, Calendar, CalendarKind
-from user_service.contrib.calendars.sandbox.clients import oauth
-from user_service.contrib.calendars.sandbox.exceptions import SyncError
+from user_service.contrib.calendars.exceptions import CalendarListUnavailable, UnknownCalendar
+from user_service.contrib.calendars.models import (
+    ACCOUNT_KINDS,
+    MAX_SELECTED_CALENDARS,
+    Calendar,
+    CalendarCredentials,
+    CalendarKind,
+)
+from user_service.contrib.calendars.sandbox.clients import http, oauth
+from user_service.contrib.calendars.sandbox.exceptions import SELECTION_GONE, SyncError
 from user_service.models import User
 
 LIST_TIMEOUT_SECONDS = 10.0
@@ -99,3 +106,19 @@ def select_calendars(email: str, name: str, ids: Collection[str]) -> None:
         services.save_source(email, calendar, credentials)
     else:
         save_connection(email, calendar, selection)
+
+
+def get_selection_to_keep(email: str, name: str, credentials: CalendarCredentials) -> list[str]:
+    """Return the selected calendars of a stored CalDAV account, if `credentials` have its host and user name.
+
+    The result is empty for another account, or if the server has none of these calendars any more. Raise UnknownUser.
+    """
+    try:
+        user, calendar = store.get_calendar(email, name, (CalendarKind.CALDAV,))
+        stored = decrypt_credentials(calendar, user)
+        url, _ = http.normalize_url(credentials["url"])
+    except (UnknownCalendar, SyncError):
+        return []
+    is_same_account = urlsplit(url).hostname == calendar.host and credentials["username"] == stored["username"]
+    is_selection_gone = calendar.reason.endswith(SELECTION_GONE.format(server=""))
+    return stored.get("calendars", []) if is_same_account and not is_selection_gone else []

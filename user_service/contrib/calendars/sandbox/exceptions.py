@@ -73,3 +73,4 @@ _ERROR_CLASSES: dict[str, type[SyncError]] = {
 RECONNECT = "Connect it again."
 # The remedy for a file or feed that is too large. Adding an account helps because only the sync window is fetched.
 SIZE_REMEDY = "Add it by CalDAV or as a Google or Microsoft account, or export a shorter period."
+SELECTION_GONE = "{server} shows none of the chosen calendars."

@@ -10,6 +10,7 @@ from rest_framework.exceptions import APIException
 from common.contrib.pages.forms import SerializerForm
 from common.web.views import format_exception
 from user_service.contrib.calendars.connect.providers import get_configured_kinds
+from user_service.contrib.calendars.connect.selection import get_selection_to_keep
 from user_service.contrib.calendars.connect.services import save_connection
 from user_service.contrib.calendars.exceptions import CalendarExists
 from user_service.contrib.calendars.models import (
@@ -146,15 +147,15 @@ class RemoteCalendarForm(CalendarForm):
     def clean(self) -> None:
         if self.errors:
             return
-        self.credentials = {name: self.cleaned_data[name] for name in self.credential_fields}
-        data = {"kind": self.kind, **self.credentials}
+        values = {name: self.cleaned_data[name] for name in self.credential_fields}
+        self.credentials = cast("CalendarCredentials", values)
+        data = {"kind": self.kind, **values}
         if self.cleaned_data["owner"]:
             data["owner"] = self.cleaned_data["owner"]
         self.cleaned_data["owner"] = self.validate_with(NewCalendarSerializer, data).get("owner", "")
 
     def add_calendar(self, email: str) -> None:
-        credentials = cast("CalendarCredentials", self.credentials)
-        save_source(email, self.calendar, credentials, check=self.precondition)
+        save_source(email, self.calendar, self.credentials, check=self.precondition)
 
 
 class FeedForm(RemoteCalendarForm):
@@ -184,7 +185,7 @@ class CaldavForm(RemoteCalendarForm):
         label=gettext_lazy("Server"),
         help_text=gettext_lazy(
             "Such as https://caldav.icloud.com, or your Nextcloud. All your calendars there count, unless you choose "
-            "some later."
+            "some."
         ),
         widget=forms.URLInput(_VERBATIM_ATTRS),
     )
@@ -195,6 +196,11 @@ class CaldavForm(RemoteCalendarForm):
         strip=False,
         widget=forms.PasswordInput({"autocomplete": "new-password"}),
     )
+
+    def add_calendar(self, email: str) -> None:
+        if selection := get_selection_to_keep(email, self.cleaned_data["name"], self.credentials):
+            self.credentials["calendars"] = selection
+        super().add_calendar(email)
 
 
 class UploadForm(CalendarForm):

@@ -34,6 +34,7 @@ from user_service.contrib.calendars.sandbox.clients.http import (
 )
 from user_service.contrib.calendars.sandbox.clients.webdav import DAV, Properties, normalize_path
 from user_service.contrib.calendars.sandbox.exceptions import (
+    SELECTION_GONE,
     RetryableSyncError,
     SerializedError,
     SyncError,
@@ -241,5 +242,5 @@ def find_calendars(
     # Retryable, because a failing server may temporarily list no calendars.
     host = parse_url(url).host
     if selected_paths:
-        raise RetryableSyncError(f"{host} shows none of the chosen calendars.")
+        raise RetryableSyncError(SELECTION_GONE.format(server=host))
     raise RetryableSyncError(f"{host} shows no calendars of this user.")
