@@ -134,7 +134,7 @@ def test_calendars_are_accessible_with_and_without_errors(
     page = open_page(f"{week}/calendars")
     wait_for_sync_state(system, ann, "refused")
     page.reload()
-    expect(page.get_by_text("Access denied. To try again")).to_be_visible()
+    expect(page.get_by_text("Access denied.")).to_be_visible()
     page.get_by_label("Remove: Work", exact=True).click()
     for summary in page.locator("details[name=add] summary").all():
         summary.click()

@@ -120,7 +120,7 @@ def test_page_shows_the_sync_error_and_can_retry(visitor: Client, client: APICli
         sync_due()
         for status, state in (
             ("500 Oops", f"Can’t be read. {HOST} answered with status 500."),
-            ("410 Gone", f"Access denied. To try again, choose “Sync now”. {HOST} no longer has this calendar."),
+            ("410 Gone", f"Access denied. {HOST} no longer has this calendar."),
             ("200 OK", "Up to date."),
         ):
             feed.behave = respond_with(file(BUSY).read(), status, "text/calendar")
@@ -177,6 +177,64 @@ def test_replacing_a_file_keeps_its_name_and_settings(visitor: Client, client: A
     assert re.findall(r'id="add-(\w+)" class="add" name="add" open', page) == ["upload"]
     assert re.search(r'name="name" value="Büro"[^>]* id="upload_name"', page)
     assert re.findall(r'id="(upload_\w+)" checked', page) == ["upload_is_free", "upload_may_replace"]
+
+
+def test_advice_for_a_reset_link_opens_a_form_that_keeps_the_settings(visitor: Client, client: APIClient) -> None:
+    with StubServer() as feed:
+        feed.behave = respond_with(b"", "404 Not Found")
+        add_feed(visitor, feed, is_free="on", owner="ann@work.example")
+        sync_due()
+    [query] = re.findall(r'<a href="([^"#]+)#add-feed">enter the new link</a>', visitor.get(PAGE).text)
+
+    page = visitor.get(PAGE + query).text
+
+    assert re.findall(r'id="add-(\w+)" class="add" name="add" open', page) == ["feed"]
+    assert re.findall(r'value="([^"]+)"[^>]* id="feed_', page) == ["Work", "ann@work.example"]
+    assert re.findall(r'id="(feed_\w+)" checked', page) == ["feed_is_free", "feed_may_replace"]
+    assert SECRET not in page
+
+
+def list_pages_with_notice(visitor: Client) -> list[str]:
+    link = f'<a href="{PAGE}">Check your calendars</a>'
+    return [path for path in ("/start", "/week/ann@example.org", "/event/new") if link in visitor.get(path).text]
+
+
+def test_notice_is_shown_only_while_a_sync_has_failed(visitor: Client) -> None:
+    visitor.get("/week", {"email": "ann@example.org"})  # the browser remembers her
+    with StubServer() as feed:
+        add_feed(visitor, feed)
+        assert list_pages_with_notice(visitor) == []
+
+        for status, pages in (
+            ("200 OK", []),
+            ("401 Unauthorized", ["/start", "/week/ann@example.org"]),
+            ("500 Oops", ["/start", "/week/ann@example.org"]),
+            ("200 OK", []),
+        ):
+            feed.behave = respond_with(file(BUSY, UNREADABLE).read(), status, "text/calendar")
+            submit(visitor, read="Work")
+            sync_due()
+
+            assert list_pages_with_notice(visitor) == pages
+
+
+def test_start_page_has_no_notice_for_another_visitor(visitor: Client, client: APIClient, create_user: Any) -> None:
+    submit(visitor, add="upload", name="Broken", file=SimpleUploadedFile("my.ics", b"BEGIN:VCALENDAR"))
+    sync_due()
+    assert list_pages_with_notice(visitor) == ["/week/ann@example.org"]
+
+    create_user("bob@example.org")
+    visitor.get("/week", {"email": "bob@example.org"})
+    assert "Check your calendars" not in visitor.get("/start").text
+
+    client.delete("/users/bob@example.org")
+    assert visitor.get("/start").status_code == HTTPStatus.OK
+
+
+def test_start_page_opens_for_a_remembered_user_while_redis_is_down(without_redis: Service) -> None:
+    page = requests.get(f"{without_redis.url}/start", cookies={"w2meet_email": "ann%40example.org"}, timeout=30)
+
+    assert (page.status_code, "Create the link" in page.text) == (HTTPStatus.OK, True)
 
 
 def test_events_marked_as_free_can_count_as_busy(visitor: Client, client: APIClient) -> None:

@@ -93,6 +93,8 @@ def test_user_selects_which_google_calendars_to_sync(google: Google, client: API
     browser.post(PAGE, {"read": "Mine"})
     sync_due()
     assert "Choir is missing. Google Calendar does not find this calendar" in browser.get(PAGE).content.decode()
+    assert "If a calendar is gone for good, deselect it" in browser.get(PAGE).text
+    assert "Check your calendars" in browser.get("/week/ann@example.org").text
 
 
 def test_user_selects_which_microsoft_calendars_to_sync(ann: dict[str, Any], client: APIClient, settings: Any) -> None:

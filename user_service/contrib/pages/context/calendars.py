@@ -1,4 +1,4 @@
-"""The template context of the calendars page."""
+"""The template context of the calendars page, and of the notice that leads to it after a failed sync."""
 
 from dataclasses import dataclass
 from datetime import datetime
@@ -7,6 +7,7 @@ from zoneinfo import ZoneInfo
 
 from django.utils.translation import gettext, gettext_lazy
 
+from common.api.exceptions import ServiceUnavailable
 from common.clock import current_minute
 from common.domain.timezones import to_local
 from user_service.contrib.calendars.connect.services import build_connect_path
@@ -18,6 +19,10 @@ from user_service.contrib.calendars.models import (
     TentativePolicy,
 )
 from user_service.contrib.calendars.sandbox.clients.oauth import PROVIDER_NAMES
+from user_service.contrib.calendars.services import get_calendars_with_errors
+from user_service.contrib.pages.paths import calendars_path
+from user_service.exceptions import UnknownUser
+from user_service.store import users as user_store
 
 _SOURCE_LABELS = {
     CalendarKind.BUSY: gettext_lazy("Sent by an app"),
@@ -30,7 +35,7 @@ _STATUS_LABELS = {
     CalendarState.WAITING: gettext_lazy("Syncing. This takes a few seconds"),
     CalendarState.OK: gettext_lazy("Up to date"),
     CalendarState.FAILING: gettext_lazy("Can’t be read"),
-    CalendarState.REFUSED: gettext_lazy("Access denied. To try again, choose “Sync now”"),
+    CalendarState.REFUSED: gettext_lazy("Access denied"),
 }
 _UPLOAD_STATUS_LABELS = {
     **_STATUS_LABELS,
@@ -54,6 +59,19 @@ class CalendarRow:
     can_sync: bool
     connect_url: str
     choose_url: str
+    replace_url: str
+
+
+def get_sync_error_path(email: str) -> str:
+    """Return the path of a user's calendars page if one of their calendars has a `sync_error`, or else "".
+
+    The visitor must be allowed to open that page.
+    """
+    try:
+        has_error = bool(get_calendars_with_errors(user_store.get(email)))
+    except (ServiceUnavailable, UnknownUser):  # the page with the notice still has to show the visitor's input
+        return ""
+    return calendars_path(email) if has_error else ""
 
 
 def build_calendar_row(email: str, calendar: Calendar, tz: ZoneInfo, *, is_owner: bool) -> CalendarRow:
@@ -85,6 +103,7 @@ def build_calendar_row(email: str, calendar: Calendar, tz: ZoneInfo, *, is_owner
         can_sync=can_sync,
         connect_url=build_connect_path(email, calendar) if needs_consent and is_owner else "",
         choose_url=f"?{urlencode({'choose': calendar.name})}" if can_choose else "",
+        replace_url=f"?{urlencode({'replace': calendar.name})}#add-{calendar.kind}",
     )
 
 

@@ -69,6 +69,7 @@ class CalendarForm(SerializerForm):
         """Make the form replace this calendar, and keep its settings."""
         self.initial = {
             "name": calendar.name,
+            "owner": calendar.owner,
             "is_free": calendar.tentative == TentativePolicy.FREE,
             "is_transparent_busy": calendar.transparent_is_busy,
             "may_replace": True,
@@ -168,7 +169,8 @@ class FeedForm(RemoteCalendarForm):
         label=gettext_lazy("Link"),
         help_text=gettext_lazy(
             "It starts with https: or webcal:. In Google Calendar it is the “secret address in iCal format”, in "
-            "Outlook the ICS link of a published calendar."
+            "Outlook the ICS link of a published calendar. If it needs a password, write it as "
+            "https://name:password@example.org/… In the password, write @ as %40, # as %23, / as %2F and ? as %3F."
         ),
         widget=forms.URLInput(_VERBATIM_ATTRS),
     )

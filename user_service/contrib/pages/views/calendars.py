@@ -36,7 +36,7 @@ ONLY_OWNER_CONNECTS = gettext_lazy(
 class CalendarsPageView(PageView):
     """List, add, sync and remove a user's calendars.
 
-    `?choose=NAME` lists the calendars of that account, and `?replace=NAME` fills in the form for that uploaded file.
+    `?choose=NAME` lists the calendars of that account, and `?replace=NAME` fills in the form that replaces it.
     """
 
     template_name = "user_service/calendars.html"
@@ -107,7 +107,7 @@ class CalendarsPageView(PageView):
             ]
             replaced = calendars.get(self.request.GET.get("replace", ""))
             for form in forms:
-                if replaced and replaced.kind == form.kind == CalendarKind.UPLOAD:
+                if replaced and replaced.kind == form.kind:
                     form.fill_from(replaced)
             context.update(
                 user=user,

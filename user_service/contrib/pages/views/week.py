@@ -14,6 +14,7 @@ from common.web.views import PageView, render_cross_service_form
 from user_service import exceptions
 from user_service.access.models import Scope
 from user_service.access.permissions import get_caller
+from user_service.contrib.pages.context.calendars import get_sync_error_path
 from user_service.contrib.pages.context.week import build_comparison, build_navigation_context
 from user_service.contrib.pages.forms.week import (
     SHARING_RULE_LABELS,
@@ -90,6 +91,7 @@ class WeekView(PageView):
             "rule_label": SHARING_RULE_LABELS.get(form["rule"].value(), "") if "rule" in form.fields else "",
             "next_url": get_next_url(self.request),
             "caller_email": get_caller(self.request).email,
+            "sync_error_path": get_sync_error_path(email),
             **build_navigation_context(email),
         }
         return render_cross_service_form(self.request, "user_service/week.html", context, form.status)
