@@ -83,13 +83,16 @@ class Radicale(CalDAVServer):
 
     def __init__(self) -> None:
         self._folder = tempfile.TemporaryDirectory(prefix="w2meet-test-")
-        users = Path(self._folder.name, "users")
-        users.write_text(f"{USERNAME}:{PASSWORD}\n")
+        self._users = Path(self._folder.name, "users")
+        self.set_password(PASSWORD)
         port = free_port()
-        users_in = ["--auth-type", "htpasswd", "--auth-htpasswd-filename", str(users)]
+        users_in = ["--auth-type", "htpasswd", "--auth-htpasswd-filename", str(self._users)]
         options = ["--auth-htpasswd-encryption", "plain", "--auth-delay", "0.01", "--no-ssl"]
         server_args = ["--storage-filesystem-folder", f"{self._folder.name}/data", "--hosts", f"{HOST}:{port}"]
         super().__init__([sys.executable, "-m", "radicale", "-C", "", *users_in, *options, *server_args], port)
+
+    def set_password(self, password: str) -> None:
+        self._users.write_text(f"{USERNAME}:{password}\n")
 
     def close(self) -> None:
         super().close()

@@ -175,6 +175,10 @@ async function renderSuggestions(result, groupData, formatters) {
     return item;
   });
   const list = createElement("ol", { className: "rows" }, ...items);
-  if (!canSchedule) return [list];
-  return [list, createElement("input", { type: "hidden", name: "known", value: participants.join("/") })];
+  // For an event, `partial` stands for every kind of incomplete calendar, and names nobody.
+  const calendarNote = result.calendars?.partial.length
+    ? createElement("p", { className: "small" }, gettext("Someone’s calendar isn’t fully synced, so they may be busy at these times."))
+    : "";
+  if (!canSchedule) return [calendarNote, list];
+  return [calendarNote, list, createElement("input", { type: "hidden", name: "known", value: participants.join("/") })];
 }
