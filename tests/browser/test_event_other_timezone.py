@@ -70,6 +70,30 @@ def test_added_participant_stays_open_in_the_other_time_zone(page: Page, poll: E
     assert poll.hours("Ben") == ["09:30-10:30", "11:00-11:30"]  # this grid has half hours
 
 
+def test_input_reaches_the_other_time_zone_after_the_place_has_changed(page: Page, poll: Event) -> None:
+    page.get_by_label("Repeat").select_option("monthly")
+    poll.call("PATCH", place="Room 2")
+    page.evaluate(SWITCH_TAB)
+    expect(page.get_by_text("Room 2")).to_be_visible()
+
+    show_tehran_time(page)
+
+    expect(page.get_by_label("Repeat")).to_have_value("monthly")
+
+
+def test_added_participant_reaches_the_other_time_zone_after_the_place_has_changed(page: Page, poll: Event) -> None:
+    page.goto(f"{poll.link}?clock=own&person=")
+    poll.call("PATCH", place="Room 2")
+    page.evaluate(SWITCH_TAB)
+    expect(page.get_by_text("Room 2")).to_be_visible()
+    page.get_by_label("Name", exact=True).fill("Ben")
+    mark(page, "20:00")
+
+    show_tehran_time(page)
+
+    expect(page.get_by_role("heading", name="When can Ben come?")).to_be_visible()
+
+
 def test_older_tab_keeps_its_participant_in_the_other_time_zone(poll: Event, open_page: OpenPage) -> None:
     ben, cleo = (f"{poll.link}#{poll.respond(name, '09:30', '10:30', 'monday')}" for name in ("Ben", "Cleo"))
     page = open_page(ben, timezone_id="Pacific/Honolulu")

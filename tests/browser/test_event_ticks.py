@@ -1,5 +1,6 @@
 """Dora leaves the page of a poll open. A tick, at which it asks for news, changes nothing unless there is some."""
 
+import re
 from contextlib import ExitStack
 from datetime import timedelta
 from uuid import uuid4
@@ -11,7 +12,8 @@ from tests.support import commands, factories, firefox
 from tests.support.access import auth_headers
 from tests.support.browser import SWITCH_TAB, TIMEZONE
 from tests.support.browser_drivers import ChromiumVisitor, SeleniumVisitor, button, field, link, text
-from tests.support.event_page import DAY, at
+from tests.support.event_page import DAY, Event, at
+from tests.support.releases import PREVIOUS_RELEASE, OldService, unpack_release
 from tests.support.servers import ROOT, Service, eventually, free_port
 
 pytestmark = pytest.mark.extended
@@ -30,6 +32,7 @@ START_TICK = f"""(
   performance.clearResourceTimings(),
   {SWITCH_TAB}
 )"""
+HEADER_TEXT = "[...document.querySelectorAll('h1, .place, .facts')].map(({ innerText }) => innerText).join()"
 HAS_ASKED = "performance.getEntriesByType('resource').some(({ name }) => name.includes('/events/'))"
 
 
@@ -169,3 +172,47 @@ def test_error_of_a_late_response_stays_below_the_notice(system, site, dora, tab
     tab.wait_for("//*[@id='outcome']//*[@role='alert']")
 
     assert list_changes_in_the_next_minute(site, tab, reloads=True) == []
+
+
+def test_heading_and_facts_follow_the_event(system, tab):
+    poll = Event(system)
+    tab.open(poll.link)
+    next_day = DAY + timedelta(days=1)
+
+    poll.call("PATCH", title="<b>Dinner</b>", place="Room 1", duration=90, closes_at=at(DAY, "08:00").isoformat())
+    tick(tab, reloads=True)
+    for words in ("<b>Dinner</b>", "Room 1", "1½ hours", f"Answer until {DAY:%a}"):
+        assert words in tab.evaluate(HEADER_TEXT)
+    assert tab.evaluate("document.title") == "<b>Dinner</b> – W2Meet"
+
+    poll.call("PATCH", place="Room 2", dates=[str(DAY), str(next_day)])
+    poll.call("PUT", "/slot", **SLOT)
+    tick(tab, reloads=True)
+    tab.wait_for(text("Scheduled:"))
+    assert re.findall(r"Room \d|Answer until", tab.evaluate(HEADER_TEXT)) == ["Room 2"]
+
+
+def test_days_of_a_closed_poll_follow_the_event(system, tab):
+    """Without a response form, whose grid reloads the page for new days."""
+    poll = Event(system, closes_at="2020-01-01T00:00:00Z")
+    tab.open(poll.link)
+    next_day = DAY + timedelta(days=1)
+
+    poll.call("PATCH", dates=[str(next_day)])
+    tick(tab, reloads=True)
+
+    assert re.findall(f"{DAY:%a}|{next_day:%a}", tab.evaluate(HEADER_TEXT)) == [f"{next_day:%a}"]
+
+
+def test_heading_and_facts_stay_if_the_previous_release_serves_a_tick(system, tab, tmp_path):
+    poll, port = Event(system, place="Room 1"), free_port()
+    env = {"REDIS_URL": system.redis_url, "WEB_CONCURRENCY": "1"}
+    with Service("user-service", port, **env) as service:
+        tab.open(poll.link.replace(system.users, service.url))
+        before = tab.evaluate(HEADER_TEXT)
+    with OldService(unpack_release(PREVIOUS_RELEASE, tmp_path), "user-service", port, **env):
+        poll.respond("Ben", "09:00", "10:00")
+        tick(tab, reloads=True)
+
+    assert "Room 1" in before
+    assert tab.evaluate(HEADER_TEXT) == before

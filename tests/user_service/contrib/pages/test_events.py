@@ -22,7 +22,7 @@ def test_event_needs_only_a_day(organizer: Client) -> None:
 
     page = organizer.get(path).content.decode()
 
-    assert "<h1><bdi>Meeting</bdi></h1>" in page
+    assert "<bdi>Meeting</bdi></h1>" in page
     assert f'value="http://testserver{path}"' in page
     assert f'aria-label="{DAY:%A %-d %b} 09:00"' in page
     assert page.count('name="free"') == 8

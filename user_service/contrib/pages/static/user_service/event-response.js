@@ -237,10 +237,11 @@ export function enableAutosave(form, afterSave) {
   addEventListener("submit", (event) => { if (!event.defaultPrevented) form.removeAttribute("data-unsaved"); });
 
   // The link was rendered before the last changes, which may add the participant whom the next page has to show.
-  document.getElementById("switch-timezone")?.addEventListener("click", async (event) => {
-    if (event.ctrlKey || event.metaKey || event.shiftKey) return;
+  document.addEventListener("click", async (event) => {
+    const link = event.target.closest("#switch-timezone");
+    if (!link || event.ctrlKey || event.metaKey || event.shiftKey) return;
     event.preventDefault();
-    const url = new URL(event.currentTarget.href);
+    const url = new URL(link.href);
     await pendingSave;
     if (form.hasAttribute("data-unsaved") && scheduleSave()) save();
     await pendingSave;

@@ -14,7 +14,8 @@ const IDLE_MILLISECONDS = 60_000; // after this long without input, a focused fi
 const eventData = document.getElementById("event").dataset;
 
 // Each section with [data-live] is replaced when its HTML changes, or later if the visitor is using it. Elements with
-// [data-kept] are moved into the new section. A section that the page no longer has becomes empty.
+// [data-kept] are moved into the new section. A section that the page no longer has becomes empty. Listeners for a
+// section's elements belong on the document, because they would be lost with the element.
 
 const getComparableHtml = (section) => section.outerHTML.replaceAll(/name="csrfmiddlewaretoken" value="\w+"/g, "");
 const getLiveSections = () => [...document.querySelectorAll("[data-live]")];
@@ -69,7 +70,8 @@ async function refresh() {
 
   const getNewSection = (old) => newPage.getElementById(old.id) ?? old.cloneNode();
   const hasNews = (old) => isOutdated(old) || getNotice(old) !== getNotice(getNewSection(old));
-  const sections = getLiveSections().filter((old) => hasNews(old) && !isInUse(old)).map(getNewSection);
+  const isNotServed = ({ id }) => ["heading", "facts"].includes(id) && !newPage.getElementById(id); // by release 1.22
+  const sections = getLiveSections().filter((old) => hasNews(old) && !isInUse(old) && !isNotServed(old)).map(getNewSection);
   const getGridTop = () => document.querySelector("[data-painter]")?.getBoundingClientRect().top ?? 0;
   const previousGridTop = getGridTop();
   for (const section of sections) {
@@ -78,6 +80,7 @@ async function refresh() {
     servedHtmlById.set(section.id, html);
     versionById.set(section.id, version);
   }
+  if (sections.some(({ id }) => id === "heading")) document.title = newPage.title;
   updateResponseForm?.(newPage.getElementById("answer"), requestedAt);
   scrollBy(0, getGridTop() - previousGridTop); // keep the grid under the pointer
   document.dispatchEvent(new Event("sectionsreplaced"));
@@ -86,8 +89,10 @@ async function refresh() {
 
 const getScheduleFields = () => [...document.querySelectorAll("#agree [data-kept] :is(input, select)")];
 
-/** Adds what the organizer has entered to a link that shows this page in another time zone. */
-function keepScheduleFields({ currentTarget: link }) {
+/** Adds what the organizer has entered to the link that shows this page in another time zone, if that is clicked. */
+function keepScheduleFields({ target }) {
+  const link = target.closest("#switch-timezone");
+  if (!link) return;
   const url = new URL(link.href);
   const pageParams = new URLSearchParams(location.search);
   for (const field of getScheduleFields()) {
@@ -101,7 +106,7 @@ function keepScheduleFields({ currentTarget: link }) {
 let updateResponseForm = null;
 if (claimTab()) {
   renderGroup();
-  document.getElementById("switch-timezone")?.addEventListener("click", keepScheduleFields);
+  document.addEventListener("click", keepScheduleFields); // before the listener of `enableAutosave`, which follows the link
   const responseForm = document.getElementById("answer");
   updateResponseForm = responseForm && enableAutosave(responseForm, refresh);
   setInterval(refresh, POLL_MILLISECONDS);
