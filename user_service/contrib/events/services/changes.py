@@ -2,7 +2,7 @@
 
 import random
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from datetime import datetime
 from functools import partial
 
@@ -11,7 +11,8 @@ from django.utils import timezone
 from common.api.exceptions import format_names
 from user_service.contrib.events import store
 from user_service.contrib.events.exceptions import LeaseLost, NotFree, ReservationConflict, TooManyEventChanges
-from user_service.contrib.events.models import Event, EventAggregate, Slot, changes
+from user_service.contrib.events.identifiers import normalize_name
+from user_service.contrib.events.models import EventAggregate, Slot, changes
 from user_service.contrib.events.models.changes import Conflicts, Gains, IfBusy, Outcome
 from user_service.contrib.events.services.availability import get_gain_conflicts
 from user_service.contrib.events.services.reservations import hold_reservations, sync_reservations
@@ -85,7 +86,7 @@ def preview_change(old: EventAggregate, new: EventAggregate, if_busy: IfBusy) ->
 def check_outcome(outcome: Outcome) -> None:
     """Raise NotFree if anyone blocks the change."""
     if outcome.blocking:
-        raise _build_not_free_error(outcome.aggregate.event, outcome.blocking)
+        raise _build_not_free_error(outcome.aggregate, outcome.blocking)
 
 
 def _find_conflicts(
@@ -117,11 +118,24 @@ def _get_slots_by_email(aggregate: EventAggregate, gains: Gains) -> dict[str, li
     return {email: sorted(own_slots) for email, own_slots in slots.items()}
 
 
-def _build_not_free_error(event: Event, conflicts: Conflicts) -> NotFree:
-    names = list(conflicts)
-    subject = f"{format_names(names)} {'is' if len(names) == 1 else 'are'}"
+def _build_not_free_error(aggregate: EventAggregate, conflicts: Conflicts) -> NotFree:
+    event, names = aggregate.event, list(conflicts)
+    detail = _format_not_free(aggregate, names)
     if not event.series:
-        return NotFree(f"{subject} not free at this time.", people=names)
+        return NotFree(detail, people=names)
     dates = {slot: day.isoformat() for day, slot in event.meetings_by_date.items()}
     absences = {name: [dates[slot] for slot in slots] for name, slots in conflicts.items()}
-    return NotFree(f"{subject} not free on some dates of the series.", people=names, absences=absences)
+    return NotFree(detail, people=names, absences=absences)
+
+
+def _format_not_free(aggregate: EventAggregate, names: Sequence[str]) -> str:
+    """Return why these names block a change. `if_free` can have any name, also that of someone who has declined."""
+    declined = set(map(normalize_name, aggregate.event.withdrawn_names))
+    unknown = [name for name in names if not (aggregate.get_participant(name) or normalize_name(name) in declined)]
+    sentences = []
+    if busy := [name for name in names if name not in unknown]:
+        when = "on some dates of the series" if aggregate.event.series else "at this time"
+        sentences.append(f"{format_names(busy)} {'is' if len(busy) == 1 else 'are'} not free {when}.")
+    if unknown:
+        sentences.append(f"Nobody has responded as {format_names(unknown)}. Check the names in if_free.")
+    return " ".join(sentences)

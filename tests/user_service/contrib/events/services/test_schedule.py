@@ -43,6 +43,30 @@ def test_event_is_scheduled_if_the_participants_are_free(
     assert busy_hours(ann) == ["11-12"]
 
 
+@pytest.mark.parametrize(
+    ("names", "detail"),
+    [
+        (["Benn"], "Nobody has responded as Benn. Check the names in if_free."),
+        (["Benn", "BEN"], "BEN is not free at this time. Nobody has responded as Benn. Check the names in if_free."),
+        (["cleo"], "cleo is not free at this time."),
+    ],
+)
+def test_error_tells_a_name_without_a_response_from_one_that_is_busy_or_has_declined(
+    api_request, create_event, respond, names, detail
+):
+    event = create_event(**MONDAY)
+    morning = {"date": "2030-01-07", "start": "09:00", "end": "12:00"}
+    respond(event, "Ben", morning)
+    cleos_key = respond(event, "Cleo", morning)
+    assert api_request("PUT", f"{event.path}/slot", hour(9), event.key).status_code == 200
+    assert api_request("DELETE", f"{event.path}/people/Cleo", key=cleos_key).status_code == 204
+
+    rejected = api_request("PUT", f"{event.path}/slot", hour(13) | {"if_free": names}, event.key)
+
+    assert_problem(rejected, 409, detail, code="not-free")
+    assert (rejected.json()["detail"], rejected.json()["people"]) == (detail, names)
+
+
 def test_slot_can_start_at_any_minute(api_request: Any, create_event: Any, respond: Any) -> None:
     event = create_event(**MONDAY)
     respond(event, "Ben", {"date": "2030-01-07", "start": "17:00", "end": "17:15"})
