@@ -124,6 +124,30 @@ def test_error_about_an_unencoded_plus_explains_the_encoding(client: APIClient) 
     )
 
 
+@pytest.mark.parametrize(
+    "text",
+    [
+        "Ida Holm <ida@example.org>, Jon Reed <jon@example.org>",
+        "<ida@example.org>",
+        "Jörg Öst <joerg@example.org>",
+        "Ida <ida@exämple.org> (work)",
+        f"{'Ida ' * 20}<ida@example.org>",
+    ],
+)
+def test_error_about_an_email_with_a_name_asks_for_the_address_alone(client, text):
+    errors = client.get("/echo", {"text": "a", "emails": text}).json()["errors"]
+
+    assert {(error["code"], error["message"]) for error in errors} == {
+        ("invalid", "Give only the address, without a name or angle brackets.")
+    }
+
+
+def test_quoted_email_may_contain_angle_brackets(client):
+    email = '"<ida@example.org>"@example.org'
+
+    assert client.get("/echo", {"text": "a", "emails": email}).json()["emails"] == [email]
+
+
 @pytest.mark.parametrize("separator", ["; ", ";", " ", "\n", "\r\n", "\t", "|", " and ", "、"])
 @pytest.mark.parametrize(("count", "code"), [(2, "invalid"), (6, "invalid"), (30, "max_length")])
 def test_error_about_several_emails_in_one_item_explains_how_to_separate_them(client, separator, count, code):
