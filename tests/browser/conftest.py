@@ -8,8 +8,9 @@ import requests
 from cryptography.fernet import Fernet
 from playwright.sync_api import Browser, Page, expect, sync_playwright
 
-from tests.support import chromium, factories
+from tests.support import chromium, factories, firefox
 from tests.support.browser import TIMEOUT_MILLISECONDS, TIMEZONE, OpenPage
+from tests.support.browser_drivers import ChromiumVisitor, SeleniumVisitor
 from tests.support.servers import System
 
 expect.set_options(timeout=TIMEOUT_MILLISECONDS)
@@ -66,6 +67,17 @@ def open_page(browser: Browser, system: System) -> Iterator[OpenPage]:
     for context in contexts:
         context.close()
     assert [error for collector in collectors for error in collector.errors] == []
+
+
+@pytest.fixture(params=["chromium", "firefox"])
+def tab(request, browser):
+    """A visitor's tab, once in each browser."""
+    if request.param == "firefox":
+        with firefox.open_browser(TIMEZONE) as remote:
+            yield SeleniumVisitor(remote)
+    else:
+        with browser.new_page(timezone_id=TIMEZONE, locale="en-US") as page:
+            yield ChromiumVisitor(page)
 
 
 @pytest.fixture

@@ -7,10 +7,10 @@ import requests
 from cryptography.fernet import Fernet
 from playwright.sync_api import expect
 
-from tests.support import commands, firefox
+from tests.support import commands
 from tests.support.access import auth_headers
 from tests.support.browser import TIMEZONE
-from tests.support.browser_drivers import ChromiumVisitor, SeleniumVisitor, button, field, link, text
+from tests.support.browser_drivers import button, field, link, text
 from tests.support.caldav_servers import PASSWORD, USERNAME, Radicale
 from tests.support.event_page import DAY, at
 from tests.support.servers import HOST, System
@@ -29,16 +29,6 @@ def system(request, browser, tmp_path_factory):
     settings["CALENDAR_PRIVATE_NETWORKS"] = f"{HOST}/32"
     with System(DATA_DIR=str(tmp_path_factory.mktemp("data")), **settings) as running:
         yield running
-
-
-@pytest.fixture(params=["chromium", "firefox"])
-def tab(request, browser):
-    if request.param == "firefox":
-        with firefox.open_browser(TIMEZONE) as remote:
-            yield SeleniumVisitor(remote)
-    else:
-        with browser.new_page(timezone_id=TIMEZONE, locale="en-US") as page:
-            yield ChromiumVisitor(page)
 
 
 @pytest.fixture

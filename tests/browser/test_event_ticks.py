@@ -8,10 +8,10 @@ from uuid import uuid4
 import pytest
 import requests
 
-from tests.support import commands, factories, firefox
+from tests.support import commands, factories
 from tests.support.access import auth_headers
 from tests.support.browser import SWITCH_TAB, TIMEZONE
-from tests.support.browser_drivers import ChromiumVisitor, SeleniumVisitor, button, field, link, text
+from tests.support.browser_drivers import button, field, link, text
 from tests.support.event_page import DAY, Event, at
 from tests.support.releases import PREVIOUS_RELEASE, OldService, unpack_release
 from tests.support.servers import ROOT, Service, eventually, free_port
@@ -73,16 +73,6 @@ def dora(system):
     email = factories.create_user(system.users, "dora", f"{WEEKDAY} 09-17", timezone=TIMEZONE)
     yield email
     requests.delete(f"{system.users}/users/{email}", timeout=30)
-
-
-@pytest.fixture(params=["chromium", "firefox"])
-def tab(request, browser):
-    if request.param == "firefox":
-        with firefox.open_browser(TIMEZONE) as remote:
-            yield SeleniumVisitor(remote)
-    else:
-        with browser.new_page(timezone_id=TIMEZONE, locale="en-US") as page:
-            yield ChromiumVisitor(page)
 
 
 def call(method, url, secret=None, **body):
