@@ -468,6 +468,20 @@ def test_account_that_is_entered_again_on_the_page_keeps_its_caldav_selection(cl
     assert busy(client) == (team if keeps_selection else [interval(0, 1), *team])
 
 
+def test_url_of_one_calendar_on_the_page_replaces_the_caldav_selection(client, dav):
+    page, browser = "/week/ann@example.org/calendars", Client()
+    browser.post(page, {"choose": "work", "counts": [f"{dav.url}/ann/team/"]})
+    sync_due()
+    assert busy(client) == [interval(2, 3), interval(4, 5)]
+    dav.routes["PROPFIND /ann/work/"] = multistatus(dav.listed["work"])
+    account = {"url": f"{dav.url}/ann/work/", "username": USERNAME, "password": PASSWORD}
+
+    assert browser.post(page, {"add": "caldav", "name": "work", "may_replace": "on"} | account).status_code == 302
+    sync_due()
+
+    assert (get_work_calendar(client)["state"], busy(client)) == ("ok", [interval(0, 1)])
+
+
 def test_event_that_a_caldav_server_cannot_send_does_not_affect_the_others(client: APIClient, dav: DAV) -> None:
     dav.listed["team"] = response("/ann/team/", properties(displayname("team"), version="2"))
     with override_route(dav, "REPORT /ann/team/", events(event(2, 3), event(6, 7), broken="HTTP/1.1 500 Oops")):

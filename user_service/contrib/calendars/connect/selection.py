@@ -21,6 +21,7 @@ from user_service.contrib.calendars.models import (
     CalendarKind,
 )
 from user_service.contrib.calendars.sandbox.clients import http, oauth
+from user_service.contrib.calendars.sandbox.clients.webdav import normalize_path
 from user_service.contrib.calendars.sandbox.exceptions import SELECTION_GONE, SyncError
 from user_service.models import User
 
@@ -111,14 +112,17 @@ def select_calendars(email: str, name: str, ids: Collection[str]) -> None:
 def get_selection_to_keep(email: str, name: str, credentials: CalendarCredentials) -> list[str]:
     """Return the selected calendars of a stored CalDAV account, if `credentials` have its host and user name.
 
-    The result is empty for another account, or if the server has none of these calendars any more. Raise UnknownUser.
+    The result is empty for another account, for the URL of one of its calendars, and if the server has none of the
+    selected ones any more. Raise UnknownUser.
     """
     try:
-        user, calendar = store.get_calendar(email, name, (CalendarKind.CALDAV,))
+        user, calendar = store.get_calendar(email, name, (CalendarKind.CALDAV,), with_cache=True)
         stored = decrypt_credentials(calendar, user)
+        choices = _get_caldav_choices(calendar, user) if calendar.sync_state.encrypted_names else []
         url, _ = http.normalize_url(credentials["url"])
     except (UnknownCalendar, SyncError):
         return []
+    is_one_calendar = any(normalize_path(choice.id) == normalize_path(url) for choice in choices)
     is_same_account = urlsplit(url).hostname == calendar.host and credentials["username"] == stored["username"]
     is_selection_gone = calendar.reason.endswith(SELECTION_GONE.format(server=""))
-    return stored.get("calendars", []) if is_same_account and not is_selection_gone else []
+    return stored.get("calendars", []) if is_same_account and not (is_one_calendar or is_selection_gone) else []
