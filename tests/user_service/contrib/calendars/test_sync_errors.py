@@ -451,12 +451,17 @@ def test_user_selects_which_caldav_calendars_are_synced(client: APIClient, dav: 
 
 @pytest.mark.parametrize(
     ("stored", "keeps_selection"),
-    [({"password": "revoked"}, True), ({}, True), ({"username": "lee"}, False), ({"calendar": "gone"}, False)],
+    [
+        ({"password": "revoked"}, True),
+        ({}, True),
+        ({"username": "lee"}, False),
+        ({"calendars": ["/ann/gone/"]}, False),
+        ({"calendars": ["http://["]}, False),
+    ],
 )
 def test_account_that_is_entered_again_on_the_page_keeps_its_caldav_selection(client, dav, stored, keeps_selection):
     account = {"url": dav.url, "username": USERNAME, "password": PASSWORD}
-    body = {"kind": "caldav", "calendar": "team"} | account | stored
-    body["calendars"] = [f"{dav.url}/ann/{body.pop('calendar')}/"]
+    body = {"kind": "caldav", "calendars": [f"{dav.url}/ann/team/"]} | account | stored
     assert put(client, WORK, body).status_code == 202
     sync_due()
     form = {"add": "caldav", "name": "work", "may_replace": "on"} | account | {"url": f"{dav.url}/"}
@@ -468,13 +473,15 @@ def test_account_that_is_entered_again_on_the_page_keeps_its_caldav_selection(cl
     assert busy(client) == (team if keeps_selection else [interval(0, 1), *team])
 
 
-def test_url_of_one_calendar_on_the_page_replaces_the_caldav_selection(client, dav):
+@pytest.mark.parametrize("name", ["work", "new"])
+def test_url_of_one_calendar_on_the_page_replaces_the_caldav_selection(client, dav, name):
     page, browser = "/week/ann@example.org/calendars", Client()
     browser.post(page, {"choose": "work", "counts": [f"{dav.url}/ann/team/"]})
     sync_due()
     assert busy(client) == [interval(2, 3), interval(4, 5)]
-    dav.routes["PROPFIND /ann/work/"] = multistatus(dav.listed["work"])
-    account = {"url": f"{dav.url}/ann/work/", "username": USERNAME, "password": PASSWORD}
+    dav.routes[f"PROPFIND /ann/{name}/"] = multistatus(response(f"/ann/{name}/", properties(displayname(name))))
+    dav.routes[f"REPORT /ann/{name}/"] = events(event(0, 1))
+    account = {"url": f"{dav.url}/ann/{name}/", "username": USERNAME, "password": PASSWORD}
 
     assert browser.post(page, {"add": "caldav", "name": "work", "may_replace": "on"} | account).status_code == 302
     sync_due()

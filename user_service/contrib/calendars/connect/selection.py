@@ -1,5 +1,6 @@
 """List the calendars of a Google, Microsoft or CalDAV account, and select which of them to sync."""
 
+import posixpath
 import time
 from collections.abc import Collection
 from dataclasses import replace
@@ -112,17 +113,18 @@ def select_calendars(email: str, name: str, ids: Collection[str]) -> None:
 def get_selection_to_keep(email: str, name: str, credentials: CalendarCredentials) -> list[str]:
     """Return the selected calendars of a stored CalDAV account, if `credentials` have its host and user name.
 
-    The result is empty for another account, for the URL of one of its calendars, and if the server has none of the
-    selected ones any more. Raise UnknownUser.
+    The result is empty for another account, for the URL of one calendar in the same collection as a selected one, and
+    if the server has none of the selected ones any more. Raise UnknownUser.
     """
     try:
-        user, calendar = store.get_calendar(email, name, (CalendarKind.CALDAV,), with_cache=True)
+        user, calendar = store.get_calendar(email, name, (CalendarKind.CALDAV,))
         stored = decrypt_credentials(calendar, user)
-        choices = _get_caldav_choices(calendar, user) if calendar.sync_state.encrypted_names else []
         url, _ = http.normalize_url(credentials["url"])
-    except (UnknownCalendar, SyncError):
+        selection = stored.get("calendars", [])
+        homes = {posixpath.dirname(normalize_path(selected_url)) for selected_url in selection}
+    except (UnknownCalendar, SyncError, ValueError):  # a PUT can select a malformed URL
         return []
-    is_one_calendar = any(normalize_path(choice.id) == normalize_path(url) for choice in choices)
+    is_one_calendar = posixpath.dirname(normalize_path(url)) in homes
     is_same_account = urlsplit(url).hostname == calendar.host and credentials["username"] == stored["username"]
     is_selection_gone = calendar.reason.endswith(SELECTION_GONE.format(server=""))
-    return stored.get("calendars", []) if is_same_account and not (is_one_calendar or is_selection_gone) else []
+    return selection if is_same_account and not (is_one_calendar or is_selection_gone) else []
