@@ -61,6 +61,12 @@ class CalendarRow:
     choose_url: str
     replace_url: str
 
+    @property
+    def status_class(self) -> str:
+        if self.has_error:
+            return "notice bad"
+        return "synced" if self.calendar.state == CalendarState.OK and not self.is_syncing else ""
+
 
 def get_sync_error_path(email: str) -> str:
     """Return the path of a user's calendars page if one of their calendars has a `sync_error`, or else "".
