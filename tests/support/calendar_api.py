@@ -59,6 +59,21 @@ def busy(client: APIClient) -> list[dict[str, str]]:
     return result
 
 
+def get_warnings(client: APIClient) -> set[str]:
+    """Return the sync warnings that an availability query reports for Ann."""
+    start = int(NINE.timestamp()) // 60
+    window = {"emails": ["ann@example.org"], "start": start, "end": start + 1440}
+    data = client.post("/users/availability/query", window, format="json").json()
+    _, is_stale, is_unread, until = data["calendars"]["ann@example.org"]
+    warnings = {
+        "stale": is_stale,
+        "unread": is_unread,
+        "beyond": until < start,
+        "partial": bool(data.get("partial")),
+    }
+    return {name for name, is_set in warnings.items() if is_set}
+
+
 def sync_due() -> None:
     """Sync all calendars that are due."""
     assert call("run_worker", "--once").code == 0

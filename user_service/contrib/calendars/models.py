@@ -92,7 +92,7 @@ class PushedCalendar(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class MissingCalendar:
-    """A calendar of an account that failed to sync while others succeeded."""
+    """A calendar of an account that failed to sync while others succeeded, or that its server does not list."""
 
     name: str
     reason: str
@@ -115,7 +115,7 @@ class SyncState:
             appointments are outdated if the account's `packed_appointments` is None.
         caldav_state: The discovery result and the sync tokens of the CalDAV client.
         timezone: The user's time zone when `caldav_state` was stored.
-        encrypted_names: The names of all calendars of a CalDAV account.
+        encrypted_names: The calendars that a CalDAV server lists, and the selected ones that it does not.
         full_sync_due: When Google is next queried for the whole window, in seconds since the epoch. None until a
             full sync has been complete.
         unknown_fields: Top-level JSON keys that a later release has stored. `encode` preserves them.

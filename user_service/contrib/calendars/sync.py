@@ -23,6 +23,7 @@ from user_service.contrib.calendars.appointments import Appointment, list_times,
 from user_service.contrib.calendars.connect.providers import get_oauth_app
 from user_service.contrib.calendars.crypto import (
     DecryptionError,
+    decrypt,
     decrypt_credentials,
     encrypt,
     encrypt_credentials,
@@ -31,6 +32,7 @@ from user_service.contrib.calendars.crypto import (
 from user_service.contrib.calendars.exceptions import ProviderNotConfigured
 from user_service.contrib.calendars.models import (
     Calendar,
+    CalendarCredentials,
     CalendarKind,
     CalendarState,
     MissingCalendar,
@@ -40,6 +42,7 @@ from user_service.contrib.calendars.models import (
 from user_service.contrib.calendars.sandbox import files
 from user_service.contrib.calendars.sandbox.clients import caldav, feed, http, oauth, oauth_busy_times
 from user_service.contrib.calendars.sandbox.exceptions import (
+    SELECTION_GONE,
     SIZE_REMEDY,
     CalendarParseError,
     OperatorActionRequired,
@@ -171,9 +174,18 @@ def sync_feed(calendar: Calendar, user: User, start: int, end: int) -> Calendar:
 
 
 def sync_caldav(calendar: Calendar, user: User, start: int, end: int) -> Calendar:
-    """Fetch and parse those calendars of a CalDAV account that have changed."""
+    """Fetch and parse those calendars of a CalDAV account that have changed.
+
+    A selected calendar that the server does not list is `missing`. While others are left, its busy times are dropped,
+    because the user may have deleted it on purpose.
+    """
     previous_state = calendar.sync_state
-    account, event_files = _fetch_caldav_account(calendar, previous_state, user, start, end)
+    credentials = decrypt_credentials(calendar, user)
+    account, event_files = _fetch_caldav_account(calendar, credentials, previous_state, user, start, end)
+    last_known_names = _get_last_known_names(calendar, previous_state, user)
+    unlisted = caldav.find_unlisted(credentials.get("calendars", []), account["names"], last_known_names)
+    unlisted_reason = f"{calendar.host} does not list this calendar."
+    missing = tuple(MissingCalendar(name, unlisted_reason) for name, _ in unlisted.values())
     names = {url: name for url, (name, is_selected) in account["names"].items() if is_selected}
     errors = _deserialize_errors(account["errors"])
     caldav_state = caldav.AccountState.from_json(account["state"])
@@ -198,13 +210,13 @@ def sync_caldav(calendar: Calendar, user: User, start: int, end: int) -> Calenda
         previous_state,
         caldav_state=caldav_json,
         timezone=user.timezone,
-        encrypted_names=encrypt(account["names"], calendar, user),
+        encrypted_names=encrypt(account["names"] | unlisted, calendar, user),
     )
     all_failed = len(errors) == len(names)
     if all_failed:
-        # Store the state anyway, so that the next sync starts with another calendar.
-        error = next(iter(errors.values()))
-        error.calendar = calendar.with_sync_state(sync_state)
+        # Store the state anyway, so that the next sync starts with another calendar, and the user can select others.
+        error = next(iter(errors.values()), RetryableSyncError(SELECTION_GONE.format(server=calendar.host)))
+        error.calendar = replace(calendar.with_sync_state(sync_state), missing=missing)
         raise error
 
     # A sync that ran out of time counts as a failure, so that `sync` schedules the next one before the regular interval
@@ -213,13 +225,21 @@ def sync_caldav(calendar: Calendar, user: User, start: int, end: int) -> Calenda
     is_incomplete = ran_out_of_time and made_progress
     failures = min(calendar.failures + 1, MAX_COUNTED_FAILURES) if is_incomplete else 0
     calendar = replace(calendar, covers=(start, end), cached_content=b"", failures=failures, digest=RULES_VERSION)
-    return _merge_account(calendar, busy_times, errors, names, sync_state)
+    synced = _merge_account(calendar, busy_times, errors, names, sync_state)
+    return replace(synced, missing=synced.missing + missing)
+
+
+def _get_last_known_names(calendar: Calendar, sync_state: SyncState, user: User) -> caldav.CalendarNames:
+    try:
+        names: caldav.CalendarNames = decrypt(sync_state.encrypted_names or "", calendar, user)
+    except DecryptionError:  # also before the first sync
+        return {}
+    return names
 
 
 def _fetch_caldav_account(
-    calendar: Calendar, sync_state: SyncState, user: User, start: int, end: int
+    calendar: Calendar, credentials: CalendarCredentials, sync_state: SyncState, user: User, start: int, end: int
 ) -> tuple[caldav.AccountResult, list[bytes]]:
-    credentials = decrypt_credentials(calendar, user)
     # All-day events depend on the user's time zone, so a new one invalidates the state.
     caldav_state = sync_state.caldav_state if sync_state.timezone == user.timezone else None
     # After a sync by an earlier release, or with other time zone rules, fetch unchanged calendars too.

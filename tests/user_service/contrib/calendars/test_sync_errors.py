@@ -27,6 +27,7 @@ from tests.support.calendar_api import (
     calendar,
     connect,
     event,
+    get_warnings,
     get_work_calendar,
     interval,
     put,
@@ -63,21 +64,6 @@ def microsoft(settings: Any) -> Iterator[Microsoft]:
         started.add(NINE, NINE + HOUR)
         started.add(NINE + 2 * HOUR, NINE + 3 * HOUR, calendar="team")
         yield started
-
-
-def get_warnings(client: APIClient) -> set[str]:
-    """Return the sync warnings that an availability query reports for Ann."""
-    start = int(NINE.timestamp()) // 60
-    window = {"emails": ["ann@example.org"], "start": start, "end": start + 1440}
-    data = client.post("/users/availability/query", window, format="json").json()
-    _, is_stale, is_unread, until = data["calendars"]["ann@example.org"]
-    warnings = {
-        "stale": is_stale,
-        "unread": is_unread,
-        "beyond": until < start,
-        "partial": bool(data.get("partial")),
-    }
-    return {name for name, is_set in warnings.items() if is_set}
 
 
 def fail_and_recover(client: APIClient, warnings: set[str]) -> dict[str, Any]:
@@ -487,6 +473,20 @@ def test_url_of_one_calendar_on_the_page_replaces_the_caldav_selection(client, d
     sync_due()
 
     assert (get_work_calendar(client)["state"], busy(client)) == ("ok", [interval(0, 1)])
+
+
+def test_account_whose_selected_calendar_is_unlisted_still_takes_one_request(client, dav):
+    Client().post(
+        "/week/ann@example.org/calendars",
+        {"choose": "work", "counts": [f"{dav.url}/ann/{name}/" for name in dav.listed]},
+    )
+    sync_due()
+    del dav.listed["team"]
+    dav.received.clear()
+
+    assert [item["name"] for item in sync_again(client)["missing"]] == ["Team"]
+
+    assert dav.requested == ["PROPFIND /ann/"]
 
 
 def test_event_that_a_caldav_server_cannot_send_does_not_affect_the_others(client: APIClient, dav: DAV) -> None:

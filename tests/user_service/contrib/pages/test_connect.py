@@ -93,7 +93,7 @@ def test_user_selects_which_google_calendars_to_sync(google: Google, client: API
     browser.post(PAGE, {"read": "Mine"})
     sync_due()
     assert "Choir is missing. Google Calendar does not find this calendar" in browser.get(PAGE).content.decode()
-    assert "If a calendar is gone for good, deselect it" in browser.get(PAGE).text
+    assert '<a href="?choose=Mine#choices">deselect it or choose another</a>' in browser.get(PAGE).text
     assert "Check your calendars" in browser.get("/week/ann@example.org").text
 
 

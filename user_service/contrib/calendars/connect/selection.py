@@ -21,7 +21,7 @@ from user_service.contrib.calendars.models import (
     CalendarCredentials,
     CalendarKind,
 )
-from user_service.contrib.calendars.sandbox.clients import http, oauth
+from user_service.contrib.calendars.sandbox.clients import caldav, http, oauth
 from user_service.contrib.calendars.sandbox.clients.webdav import normalize_path
 from user_service.contrib.calendars.sandbox.exceptions import SELECTION_GONE, SyncError
 from user_service.models import User
@@ -35,6 +35,7 @@ class CalendarChoice(NamedTuple):
     id: str
     name: str
     is_selected: bool
+    is_missing: bool = False  # tells a CalDAV calendar that is gone from a new one with the same name
 
 
 def has_list_permission(calendar: Calendar, user: User) -> bool:
@@ -65,12 +66,21 @@ def list_choices(email: str, name: str) -> list[CalendarChoice]:
 
 
 def _get_caldav_choices(calendar: Calendar, user: User) -> list[CalendarChoice]:
-    """Return the calendars that the last sync discovered."""
-    encrypted_names = calendar.sync_state.encrypted_names
-    if not encrypted_names:
+    """Return the calendars that the last sync discovered or missed. The selection may have changed since."""
+    sync_state = calendar.sync_state
+    if not sync_state.encrypted_names:
         raise CalendarListUnavailable("This account has not been synced yet. Choose “Sync now”, and try again soon.")
-    names = decrypt(encrypted_names, calendar, user)
-    choices = [CalendarChoice(url, name, is_selected) for url, (name, is_selected) in names.items()]
+    selected_paths = {normalize_path(url) for url in decrypt_credentials(calendar, user).get("calendars", [])}
+    synced_urls = caldav.get_synced_urls(sync_state.caldav_state or {})
+    choices = [
+        CalendarChoice(
+            url,
+            name,
+            is_selected=normalize_path(url) in selected_paths if selected_paths else was_selected,
+            is_missing=was_selected and url not in synced_urls,
+        )
+        for url, (name, was_selected) in decrypt(sync_state.encrypted_names, calendar, user).items()
+    ]
     return sorted(choices, key=lambda choice: choice.name.casefold())  # some servers list them in random order
 
 

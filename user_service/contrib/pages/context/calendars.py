@@ -65,7 +65,8 @@ class CalendarRow:
     def status_class(self) -> str:
         if self.has_error:
             return "notice bad"
-        return "synced" if self.calendar.state == CalendarState.OK and not self.is_syncing else ""
+        is_up_to_date = self.calendar.state == CalendarState.OK and not (self.is_syncing or self.calendar.missing)
+        return "synced" if is_up_to_date else ""
 
 
 def get_sync_error_path(email: str) -> str:
@@ -88,8 +89,9 @@ def build_calendar_row(email: str, calendar: Calendar, tz: ZoneInfo, *, is_owner
     needs_consent = is_oauth and (calendar.state == CalendarState.REFUSED or was_never_connected)
     # An upload never changes, so the page shows neither "Sync now" nor its next sync, although it is parsed daily.
     can_sync = (is_oauth or calendar.kind in (CalendarKind.FEED, CalendarKind.CALDAV)) and not needs_consent
-    # The calendars of a CalDAV account can be chosen once it has been synced.
-    has_choices = is_oauth or (calendar.kind == CalendarKind.CALDAV and calendar.as_of is not None)
+    # The calendars of a CalDAV account can be chosen once a sync has listed them.
+    was_listed = calendar.as_of is not None or bool(calendar.missing)
+    has_choices = is_oauth or (calendar.kind == CalendarKind.CALDAV and was_listed)
     can_choose = has_choices and is_owner and not needs_consent
 
     is_due = can_sync and calendar.next_sync is not None and calendar.next_sync <= current_minute()
@@ -118,5 +120,7 @@ def _get_status_label(calendar: Calendar, *, needs_consent: bool, is_owner: bool
         return gettext("Not connected")
     if needs_consent:
         return gettext("Not connected. Only its owner can connect it, on this page")
+    if calendar.state == CalendarState.OK and calendar.missing and not is_syncing:
+        return gettext("Only partly synced")
     labels = _UPLOAD_STATUS_LABELS if calendar.kind == CalendarKind.UPLOAD else _STATUS_LABELS
     return str(labels[CalendarState.WAITING if is_syncing else CalendarState(calendar.state)])

@@ -50,6 +50,9 @@ CALDAV_TIMEOUT_SECONDS = 2 * READ_TIMEOUT_SECONDS
 DEADLINE_SECONDS = CALDAV_TIMEOUT_SECONDS - 4
 RECENT_CHANGE_SECONDS = 60
 
+# The calendars of an account by URL: the name of each, and whether it is selected.
+CalendarNames = dict[str, tuple[str, bool]]
+
 # The version of a whole calendar: RFC 6578, section 4, and Apple's older property.
 _VERSION_PROPERTIES = (f"{DAV}sync-token", "{http://calendarserver.org/ns/}getctag")
 # On SOGo and EGroupware, a calendar's version ends with the Unix time of its last change.
@@ -102,11 +105,16 @@ def without_versions(state: Mapping[str, Any]) -> dict[str, Any]:
     return {**state, "seen": dict.fromkeys(state.get("seen", ()), "")}
 
 
+def get_synced_urls(state: Mapping[str, Any]) -> Collection[str]:
+    """Return the calendars that the sync which stored this AccountState had no error for."""
+    return set(state.get("seen", ()))
+
+
 class AccountResult(TypedDict):
     """The result of `fetch_account`. Calendars are keyed by URL."""
 
     state: dict[str, Any]  # an AccountState
-    names: dict[str, tuple[str, bool]]  # of all calendars, each with whether it is selected
+    names: CalendarNames
     event_counts: dict[str, int]  # of the calendars that have changed
     errors: dict[str, SerializedError]
 
@@ -125,7 +133,7 @@ def fetch_account(
     the events of all changed calendars, in the order of `event_counts`. An unchanged account takes one request.
 
     Raises:
-        SyncError: Discovery failed, or no calendar is selected.
+        SyncError: Discovery failed, or found no calendar to sync or to select.
     """
     url, _ = normalize_url(url)
     too_large_message = f"It is larger than {MAX_ACCOUNT_BYTES >> 20} MiB. Choose other calendars."
@@ -218,6 +226,18 @@ def _get_display_name(url: str, properties: Properties) -> str:
     return (display_name or normalize_path(url).rpartition("/")[2])[:MAX_NAME_LENGTH]
 
 
+def find_unlisted(selected_urls: Collection[str], listed: CalendarNames, last_known: CalendarNames) -> CalendarNames:
+    """Return the selected calendars that the server does not list, under their last known names."""
+    listed_paths = {normalize_path(url) for url in listed}
+    names_by_path = {normalize_path(url): name for url, (name, _) in last_known.items()}
+    urls_by_path = {normalize_path(url): url for url in selected_urls}
+    return {
+        url: (names_by_path.get(path) or _get_display_name(url, {}), True)
+        for path, url in urls_by_path.items()
+        if path not in listed_paths
+    }
+
+
 def _compute_version(properties: Properties, days: range) -> str:
     """Return a version that changes with the calendar and the window, or "" if the server has no reliable one.
 
@@ -233,12 +253,20 @@ def _compute_version(properties: Properties, days: range) -> str:
 def find_calendars(
     fetcher: Fetcher, url: str, previous: AccountState | None, selected_paths: Collection[str]
 ) -> tuple[Location, dict[str, RemoteCalendar]]:
-    """Return the first location that has a selected calendar, and all its calendars by URL. Raise SyncError."""
+    """Return the first location that has a selected calendar, and all its calendars by URL. Raise SyncError.
+
+    If all `selected_paths` are gone, return the first location with other calendars, so that the user can select these.
+    """
     synced_urls = previous.versions if previous else ()
+    alternatives = []
     for location in discover_locations(fetcher, url, previous.location if previous else None):
         calendars = list_calendars(fetcher, location, synced_urls, selected_paths)
         if any(calendar.is_selected for calendar in calendars.values()):
             return location, calendars
+        if calendars and selected_paths:
+            alternatives.append((location, calendars))
+    if alternatives:
+        return alternatives[0]
     # Retryable, because a failing server may temporarily list no calendars.
     host = parse_url(url).host
     if selected_paths:

@@ -1,0 +1,151 @@
+"""What Ann has chosen in a CalDAV account either counts, or she is told."""
+
+import re
+from html import unescape
+
+import pytest
+from django.test import Client
+
+from tests.support.caldav_servers import PASSWORD, USERNAME, Radicale
+from tests.support.calendar_api import WORK, busy, event, get_warnings, interval, put, sync_again, sync_due
+
+pytestmark = pytest.mark.usefixtures("ann", "calendar_keys")
+
+PAGE = "/week/ann@example.org/calendars"
+HOURS = {"own": (0, 1), "team": (2, 3), "sport": (4, 5), "new": (6, 7)}
+OPTIONS = {"owner": "ann@work.example", "tentative": "free", "transparent": "busy"}
+UNLISTED = "127.0.0.1 does not list this calendar."
+CHOOSE_ADVICE = '<a href="?choose=work#choices">deselect it or choose another</a>'
+
+
+class Server(Radicale):
+    """Radicale, with calendars that have display names."""
+
+    def get_url(self, name):
+        return f"{self.url}{self.home}{name}/"
+
+    def create(self, name, title=""):
+        """Add a calendar with one appointment."""
+        self.add_calendar(name)
+        prop = f"<prop><displayname>{title or f'The {name}'}</displayname></prop>"
+        body = f'<propertyupdate xmlns="DAV:"><set>{prop}</set></propertyupdate>'
+        assert self.session.request("PROPPATCH", self.get_url(name), data=body).ok
+        self.put(name, "1", *(line for line in event(*HOURS[name]) if line.startswith("DT")))
+
+    def build_account(self, *selection):
+        account = {"kind": "caldav", "url": self.url, "username": USERNAME, "password": PASSWORD}
+        return account | ({"calendars": [self.get_url(name) for name in selection]} if selection else {})
+
+
+@pytest.fixture
+def server(client):
+    """Ann has chosen `own` and `team`, but not `sport`."""
+    with Server() as server:
+        for name in ("own", "team", "sport"):
+            server.create(name)
+        assert put(client, WORK, server.build_account("own", "team") | OPTIONS).status_code == 202
+        sync_due()
+        assert busy(client) == busy_in("own", "team")
+        yield server
+
+
+def busy_in(*names):
+    return [interval(*HOURS[name]) for name in names]
+
+
+def list_choices():
+    """Return the labels under "Choose calendars", each with whether it is ticked."""
+    page = Client().get(f"{PAGE}?choose=work").text
+    labels = re.findall(r'name="counts" value="[^"]*"( checked)?>(.*?)</label>', page, re.DOTALL)
+    return [(" ".join(unescape(re.sub("<[^>]*>", "", label)).split()), bool(checked)) for checked, label in labels]
+
+
+def choose(server, *names):
+    assert Client().post(PAGE, {"choose": "work", "counts": list(map(server.get_url, names))}).status_code == 302
+
+
+def test_unlisted_calendar_is_missing_under_its_last_name_until_it_returns(client, server):
+    server.delete_calendar("team")
+
+    for _ in range(2):
+        work = sync_again(client)
+        assert (work["state"], work["missing"]) == ("ok", [{"name": "The team", "reason": UNLISTED}])
+        assert (busy(client), get_warnings(client)) == (busy_in("own"), {"partial"})
+    page = Client().get(PAGE).text
+    assert ("Up to date" in page, "The team is missing." in page, CHOOSE_ADVICE in page) == (False, True, True)
+    assert "Check your calendars" in Client().get("/week/ann@example.org").text
+
+    server.create("team")
+    assert (sync_again(client)["missing"], busy(client), get_warnings(client)) == ([], busy_in("own", "team"), set())
+
+
+def test_unlisted_calendar_can_be_told_from_a_namesake_and_deselected(client, server):
+    """On Nextcloud, a shared calendar gets another URL if its owner changes."""
+    server.delete_calendar("team")
+    server.create("new", "The team")
+    sync_again(client)
+    assert list_choices() == [("The own", True), ("The sport", False), ("The team", False), ("The team missing", True)]
+
+    choose(server, "own", "new")
+    assert [is_ticked for _, is_ticked in list_choices()] == [True, False, True, False]
+    sync_due()
+
+    assert (busy(client), get_warnings(client)) == (busy_in("own", "new"), set())
+    assert list_choices() == [("The own", True), ("The sport", False), ("The team", True)]
+
+
+def test_new_calendar_can_be_chosen_when_all_chosen_ones_are_gone(client, server):
+    for name in ("own", "team", "sport"):
+        server.delete_calendar(name)
+    assert sync_again(client)["reason"] == "127.0.0.1 shows none of the chosen calendars."
+    server.create("new")
+
+    work = sync_again(client)
+
+    assert (work["state"], work["reason"]) == ("failing", "127.0.0.1 shows none of the chosen calendars.")
+    assert ([item["name"] for item in work["missing"]], busy(client)) == (
+        ["The own", "The team"],
+        busy_in("own", "team"),
+    )
+    page = Client().get(PAGE).text
+    assert (CHOOSE_ADVICE in page, "enter the account again" in page) == (True, False)
+    assert list_choices() == [("The new", False), ("The own missing", True), ("The team missing", True)]
+
+    choose(server, "new")
+    sync_due()
+    assert (busy(client), get_warnings(client)) == (busy_in("new"), set())
+
+
+def test_calendars_can_be_chosen_if_the_first_sync_finds_none_of_the_selection(client, server):
+    client.delete(WORK)
+    put(client, WORK, server.build_account("typo"))
+    sync_due()
+
+    assert CHOOSE_ADVICE in Client().get(PAGE).text
+    assert list_choices() == [("The own", False), ("The sport", False), ("The team", False), ("typo missing", True)]
+
+
+def test_other_spelling_of_a_selected_url_is_not_missing(client, server):
+    put(client, WORK, server.build_account() | {"calendars": ["/ann/%6fwn", "/ann/team", "/ann/team/"]})
+    assert sync_again(client)["missing"] == []
+
+    server.delete_calendar("team")
+
+    assert [item["name"] for item in sync_again(client)["missing"]] == ["The team"]
+
+
+def test_unlisted_calendar_keeps_its_name_after_new_options(client, server):
+    server.delete_calendar("team")
+
+    assert put(client, WORK, sync_again(client) | {"tentative": "busy"}).status_code == 202
+
+    assert [item["name"] for item in sync_again(client)["missing"]] == ["The team"]
+
+
+def test_account_without_a_selection_misses_no_deleted_calendar(client, server):
+    put(client, WORK, server.build_account())
+    sync_due()
+
+    server.delete_calendar("team")
+
+    assert (sync_again(client)["missing"], busy(client), get_warnings(client)) == ([], busy_in("own", "sport"), set())
