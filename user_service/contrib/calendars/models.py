@@ -191,13 +191,17 @@ _RECORD_KEYS = {
 _SYNC_CACHE_KEYS = {"cached_content": "kept", "sync_state_json": "progress"}
 
 
+def build_generation() -> str:
+    return secrets.token_hex(8)
+
+
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Calendar:
     """A source of busy times. Event titles, locations and attendees are stored only in an upload that is not synced.
 
     Attributes:
         kind: A CalendarKind, unless a later release wrote the record.
-        generation: Changes whenever the calendar is replaced. Sync results of an older generation are discarded.
+        generation: Changes whenever the user changes or replaces it. Sync results of an older one are discarded.
         state: A CalendarState.
         tentative: A TentativePolicy.
         transparent: A TransparentPolicy.
@@ -222,7 +226,7 @@ class Calendar:
 
     name: str
     kind: str
-    generation: str = field(default_factory=lambda: secrets.token_hex(8))
+    generation: str = field(default_factory=build_generation)
     state: str = CalendarState.WAITING
     tentative: str = TentativePolicy.BUSY
     transparent: str = TransparentPolicy.FREE
@@ -287,6 +291,10 @@ class Calendar:
     @property
     def transparent_is_busy(self) -> bool:
         return self.transparent == TransparentPolicy.BUSY
+
+    def has_reason(self, template: str) -> bool:
+        """Return whether the last sync failed with this message, which starts with the placeholder `server`."""
+        return self.reason.endswith(template.format(server=""))
 
     def get_appointments(self, during: Iterable[Interval]) -> Intervals:
         """Return the known appointments of the busy intervals that overlap `during`."""

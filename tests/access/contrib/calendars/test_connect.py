@@ -121,6 +121,18 @@ def test_api_clients_cannot_select_calendars_of_an_account(api_request: APIReque
     assert api_request("PUT", CALENDAR, root, chosen | {"calendars": ["primary"]}).status_code == 403
 
 
+@pytest.mark.usefixtures("_google")
+def test_password_is_changed_only_by_those_who_may_replace_the_account(api_request, ann, bob, root, create_token):
+    account = {"kind": "caldav", "url": "https://dav.example.org", "username": "ann", "password": "old"}
+    assert api_request("PUT", f"/users/{ANN}/calendars/home", ann, account).status_code == 202
+    form = {"change_password": "home", "host": "dav.example.org", "password": "new"}
+
+    tokens = (bob, create_token(ANN, "freebusy:read"), ann, root)
+    statuses = [browser_of(token).post(f"/week/{ANN}/calendars", form).status_code for token in tokens]
+
+    assert statuses == [403, 403, 302, 302]
+
+
 def test_only_the_owner_sees_the_calendar_names_of_an_account(api_request: APIRequest, ann: str, root: str) -> None:
     private = Calendar(name="home", kind=CalendarKind.FEED, missing=(MissingCalendar("Therapy", "It is gone."),))
     calendars.change_calendar(ANN, "home", lambda *_: private)

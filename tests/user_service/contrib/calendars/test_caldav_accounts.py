@@ -4,10 +4,25 @@ import re
 from html import unescape
 
 import pytest
+from cryptography.fernet import Fernet
 from django.test import Client
 
 from tests.support.caldav_servers import PASSWORD, USERNAME, Radicale
-from tests.support.calendar_api import WORK, busy, event, get_warnings, interval, put, sync_again, sync_due
+from tests.support.calendar_api import (
+    CALENDARS,
+    WORK,
+    busy,
+    event,
+    get_warnings,
+    get_work_calendar,
+    interval,
+    put,
+    sync_again,
+    sync_due,
+)
+from tests.support.servers import HOST
+from user_service.contrib.calendars import store, sync
+from user_service.contrib.calendars.connect.selection import get_selection_to_keep
 
 pytestmark = pytest.mark.usefixtures("ann", "calendar_keys")
 
@@ -149,3 +164,102 @@ def test_account_without_a_selection_misses_no_deleted_calendar(client, server):
     server.delete_calendar("team")
 
     assert (sync_again(client)["missing"], busy(client), get_warnings(client)) == ([], busy_in("own", "sport"), set())
+
+
+def change_password(password, **fields):
+    form = {"change_password": "work", "host": HOST, "password": password} | fields
+    return Client().post(PAGE, form)
+
+
+def is_password_form_open():
+    [attributes] = re.findall('<details class="password"(.*?)>', Client().get(PAGE).text)
+    return attributes == " open"
+
+
+def test_new_password_changes_nothing_else_even_after_a_typo(client, server):
+    choices = list_choices()
+    assert not is_password_form_open()
+    server.set_password("new secret")
+    assert sync_again(client)["state"] == "refused"
+    assert is_password_form_open()
+
+    assert change_password("new secert")["Location"] == f"{PAGE}#saved"
+    assert (get_work_calendar(client)["state"], is_password_form_open()) == ("waiting", False)
+    sync_due()
+    assert (get_work_calendar(client)["state"], is_password_form_open()) == ("refused", True)
+    assert (list_choices(), busy(client)) == (choices, busy_in("own", "team"))
+    page = Client().get(PAGE).text
+    assert [words for words in ("secert", PASSWORD, "Your calendars are saved") if words in page] == []
+
+    change_password("new secret")
+    sync_due()
+    assert get_work_calendar(client).items() >= ({"state": "ok"} | OPTIONS).items()
+    assert (list_choices(), busy(client), get_warnings(client)) == (choices, busy_in("own", "team"), set())
+    assert "Your calendars are saved" in Client().get(PAGE).text
+
+
+def test_sync_with_the_old_password_cannot_undo_the_new_one(client, server):
+    server.set_password("new secret")
+    user, before = store.get_calendar("ann@example.org", "work", with_cache=True)
+    result = sync.sync(before, user)
+
+    change_password("new secret")
+    store.change_calendar_if_current(user.email, "work", result.generation, lambda _: result)
+    sync_due()
+
+    assert get_work_calendar(client)["state"] == "ok"
+
+
+@pytest.mark.parametrize(
+    ("password", "fields", "status", "message"),
+    [
+        ("", {}, 400, "This field is required."),
+        ("x" * 501, {}, 400, "at most 500 characters"),
+        ("a\0b", {}, 400, "Null characters"),
+        ("typed", {"host": "old.example.org"}, 409, "This account is now at 127.0.0.1."),
+        ("typed", {"change_password": "removed"}, 404, "There is no calendar removed."),
+        ("typed", {"change_password": "pushed"}, 404, "There is no calendar pushed."),
+    ],
+    ids=["empty", "long", "null", "other host", "removed", "other kind"],
+)
+def test_rejected_password_changes_nothing(client, server, password, fields, status, message):
+    put(client, f"{CALENDARS}/pushed", {"kind": "busy", "intervals": []})
+    before = store.get_calendars_with_caches("ann@example.org")
+
+    page = change_password(password, **fields)
+
+    assert (page.status_code, message in page.text, 'value="typed"' in page.text) == (status, True, False)
+    assert store.get_calendars_with_caches("ann@example.org") == before
+
+
+def test_account_whose_key_is_lost_has_to_be_entered_again(client, server, settings):
+    settings.CALENDAR_KEYS = [Fernet.generate_key().decode()]
+
+    for page in (change_password("typed"), Client().post(PAGE, {"choose": "work", "counts": server.get_url("own")})):
+        assert (page.status_code >= 400, "Add this calendar again." in page.text) == (True, True)
+
+    sync_again(client)
+    page = Client().get(PAGE).text
+    assert ("change_password" in page, "?replace=work#add-caldav" in page) == (False, True)
+
+
+def test_choosing_after_a_mistyped_account_shows_the_password_form(client, server):
+    form = {"add": "caldav", "name": "work", "may_replace": "on"} | server.build_account() | {"password": "typo"}
+    Client().post(PAGE, form)
+    sync_due()
+
+    page = Client().get(f"{PAGE}?choose=work").text
+
+    assert "Its calendars can be chosen after the next successful sync." in page
+    assert ('<details class="password" open>' in page, "Choose “Sync now”" in page) == (True, False)
+    change_password(PASSWORD)
+    sync_due()
+    assert busy(client) == busy_in("own", "team")
+
+
+@pytest.mark.parametrize(("url", "is_kept"), [("https://DAV.example.org:8443/", True), ("https://example.org", False)])
+def test_selection_is_kept_only_for_the_same_host(client, url, is_kept):
+    login, selection = {"username": USERNAME, "password": PASSWORD}, ["https://dav.example.org/ann/team/"]
+    put(client, WORK, {"kind": "caldav", "url": "https://dav.example.org", "calendars": selection} | login)
+
+    assert get_selection_to_keep("ann@example.org", "work", {"url": url} | login) == (selection if is_kept else [])

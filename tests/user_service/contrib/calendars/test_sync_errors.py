@@ -426,7 +426,7 @@ def test_user_selects_which_caldav_calendars_are_synced(client: APIClient, dav: 
     body = {"kind": "caldav", "url": dav.url, "username": USERNAME, "password": PASSWORD}
     put(client, WORK, body | {"calendars": [f"{dav.url}/ann/team"]})
     early = browser.get(f"{page}?choose=work")
-    assert (early.status_code, "has not been synced yet" in early.content.decode()) == (502, True)
+    assert (early.status_code, "after the next successful sync" in early.content.decode()) == (502, True)
     sync_due()
     assert busy(client) == [interval(2, 3), interval(4, 5)]
     put(client, WORK, body | {"calendars": [f"{dav.url}/ann/gone/"]})
@@ -487,6 +487,17 @@ def test_account_whose_selected_calendar_is_unlisted_still_takes_one_request(cli
     assert [item["name"] for item in sync_again(client)["missing"]] == ["Team"]
 
     assert dav.requested == ["PROPFIND /ann/"]
+
+
+def test_calendar_that_fails_after_a_new_password_keeps_its_busy_times(client, dav):
+    dav.listed["team"] = response("/ann/team/", properties(displayname("team"), version="2"))
+    del dav.routes["REPORT /ann/team/"]
+    form = {"change_password": "work", "host": "127.0.0.1", "password": PASSWORD}
+
+    assert Client().post("/week/ann@example.org/calendars", form).status_code == 302
+    sync_due()
+
+    assert ([item["name"] for item in get_work_calendar(client)["missing"]], len(busy(client))) == (["Team"], 3)
 
 
 def test_event_that_a_caldav_server_cannot_send_does_not_affect_the_others(client: APIClient, dav: DAV) -> None:

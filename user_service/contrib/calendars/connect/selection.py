@@ -69,7 +69,7 @@ def _get_caldav_choices(calendar: Calendar, user: User) -> list[CalendarChoice]:
     """Return the calendars that the last sync discovered or missed. The selection may have changed since."""
     sync_state = calendar.sync_state
     if not sync_state.encrypted_names:
-        raise CalendarListUnavailable("This account has not been synced yet. Choose “Sync now”, and try again soon.")
+        raise CalendarListUnavailable("Its calendars can be chosen after the next successful sync.")
     selected_paths = {normalize_path(url) for url in decrypt_credentials(calendar, user).get("calendars", [])}
     synced_urls = caldav.get_synced_urls(sync_state.caldav_state or {})
     choices = [
@@ -109,14 +109,11 @@ def select_calendars(email: str, name: str, ids: Collection[str]) -> None:
     selection = {choice.id: choice.name for choice in list_choices(email, name) if choice.id in ids}
     if not 0 < len(selection) <= MAX_SELECTED_CALENDARS:
         raise ParseError(f"Choose 1 to {MAX_SELECTED_CALENDARS} calendars. To leave out the whole account, remove it.")
-    user, current = store.get_calendar(email, name, with_cache=True)
-    calendar = Calendar(name=name, kind=current.kind, tentative=current.tentative, transparent=current.transparent)
-    if calendar.kind == CalendarKind.CALDAV:
-        credentials = decrypt_credentials(current, user)
-        credentials["calendars"] = list(selection)
-        calendar = replace(calendar, owner=current.owner, sync_state_json=current.sync_state_json)
-        services.save_source(email, calendar, credentials)
+    _, current = store.get_calendar(email, name)
+    if current.kind == CalendarKind.CALDAV:
+        services.change_caldav_account(email, name, {"calendars": list(selection)}, host=current.host)
     else:
+        calendar = Calendar(name=name, kind=current.kind, tentative=current.tentative, transparent=current.transparent)
         save_connection(email, calendar, selection)
 
 
@@ -136,5 +133,4 @@ def get_selection_to_keep(email: str, name: str, credentials: CalendarCredential
         return []
     is_one_calendar = posixpath.dirname(normalize_path(url)) in homes
     is_same_account = urlsplit(url).hostname == calendar.host and credentials["username"] == stored["username"]
-    is_selection_gone = calendar.reason.endswith(SELECTION_GONE.format(server=""))
-    return selection if is_same_account and not (is_one_calendar or is_selection_gone) else []
+    return selection if is_same_account and not (is_one_calendar or calendar.has_reason(SELECTION_GONE)) else []

@@ -5,12 +5,14 @@ from datetime import datetime
 from urllib.parse import urlencode
 from zoneinfo import ZoneInfo
 
+from django.forms import Form
 from django.utils.translation import gettext, gettext_lazy
 
 from common.api.exceptions import ServiceUnavailable
 from common.clock import current_minute
 from common.domain.timezones import to_local
 from user_service.contrib.calendars.connect.services import build_connect_path
+from user_service.contrib.calendars.crypto import DECRYPTION_FAILED
 from user_service.contrib.calendars.models import (
     OAUTH_KINDS,
     Calendar,
@@ -19,7 +21,9 @@ from user_service.contrib.calendars.models import (
     TentativePolicy,
 )
 from user_service.contrib.calendars.sandbox.clients.oauth import PROVIDER_NAMES
+from user_service.contrib.calendars.sandbox.exceptions import PASSWORD_REJECTED
 from user_service.contrib.calendars.services import get_calendars_with_errors
+from user_service.contrib.pages.forms.calendars import PasswordForm
 from user_service.contrib.pages.paths import calendars_path
 from user_service.exceptions import UnknownUser
 from user_service.store import users as user_store
@@ -60,6 +64,8 @@ class CalendarRow:
     connect_url: str
     choose_url: str
     replace_url: str
+    password_form: PasswordForm | None
+    needs_password: bool
 
     @property
     def status_class(self) -> str:
@@ -81,7 +87,9 @@ def get_sync_error_path(email: str) -> str:
     return calendars_path(email) if has_error else ""
 
 
-def build_calendar_row(email: str, calendar: Calendar, tz: ZoneInfo, *, is_owner: bool) -> CalendarRow:
+def build_calendar_row(
+    email: str, calendar: Calendar, tz: ZoneInfo, *, is_owner: bool, submitted_form: Form | None = None
+) -> CalendarRow:
     if not is_owner:
         calendar = calendar.hide_names()
     is_oauth = calendar.kind in OAUTH_KINDS
@@ -112,7 +120,18 @@ def build_calendar_row(email: str, calendar: Calendar, tz: ZoneInfo, *, is_owner
         connect_url=build_connect_path(email, calendar) if needs_consent and is_owner else "",
         choose_url=f"?{urlencode({'choose': calendar.name})}" if can_choose else "",
         replace_url=f"?{urlencode({'replace': calendar.name})}#add-{calendar.kind}",
+        password_form=_build_password_form(calendar, submitted_form),
+        needs_password=calendar.has_reason(PASSWORD_REJECTED) and not is_syncing,
     )
+
+
+def _build_password_form(calendar: Calendar, submitted_form: Form | None) -> PasswordForm | None:
+    """Return the form of a CalDAV account, unless a new password cannot help."""
+    if calendar.kind != CalendarKind.CALDAV or calendar.reason == DECRYPTION_FAILED:
+        return None
+    if isinstance(submitted_form, PasswordForm) and submitted_form.calendar_name == calendar.name:
+        return submitted_form
+    return PasswordForm(calendar.name)
 
 
 def _get_status_label(calendar: Calendar, *, needs_consent: bool, is_owner: bool, is_syncing: bool) -> str:

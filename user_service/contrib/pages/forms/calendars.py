@@ -1,9 +1,10 @@
-"""The forms that add a calendar, one for each kind."""
+"""The forms that add or replace a calendar, one for each kind, and the form for a new password."""
 
 from typing import Any, ClassVar, cast
 
 from django import forms
 from django.conf import settings
+from django.core.validators import MaxLengthValidator
 from django.utils.translation import gettext_lazy
 from rest_framework.exceptions import APIException
 
@@ -23,16 +24,32 @@ from user_service.contrib.calendars.models import (
 )
 from user_service.contrib.calendars.parsers import read_calendar_file
 from user_service.contrib.calendars.sandbox.clients.oauth import PROVIDER_NAMES
-from user_service.contrib.calendars.serializers import INVALID_NAME, NAME_PATTERN, NewCalendarSerializer
+from user_service.contrib.calendars.serializers import (
+    INVALID_NAME,
+    MAX_CREDENTIAL_LENGTH,
+    NAME_PATTERN,
+    NewCalendarSerializer,
+)
 from user_service.contrib.calendars.services import (
     Precondition,
     allow_overwrite,
+    change_caldav_account,
     forbid_overwrite,
     save_source,
     save_upload,
 )
 
 _VERBATIM_ATTRS = {"autocomplete": "off", "autocapitalize": "none", "spellcheck": "false"}
+
+
+class PasswordField(forms.CharField):
+    """The password of a CalDAV account. Browsers must not fill in one that they have saved for this site."""
+
+    widget = forms.PasswordInput({"autocomplete": "new-password"})
+
+    def __init__(self, **kwargs: Any) -> None:
+        help_text = gettext_lazy("Use an app password, which you can revoke there.")
+        super().__init__(help_text=help_text, strip=False, **kwargs)
 
 
 class CalendarForm(SerializerForm):
@@ -192,12 +209,7 @@ class CaldavForm(RemoteCalendarForm):
         widget=forms.URLInput(_VERBATIM_ATTRS),
     )
     username = forms.CharField(label=gettext_lazy("User name"), widget=forms.TextInput(_VERBATIM_ATTRS))
-    password = forms.CharField(
-        label=gettext_lazy("Password"),
-        help_text=gettext_lazy("Use an app password, which you can revoke there."),
-        strip=False,
-        widget=forms.PasswordInput({"autocomplete": "new-password"}),
-    )
+    password = PasswordField(label=gettext_lazy("Password"))
 
     def add_calendar(self, email: str) -> None:
         if selection := get_selection_to_keep(email, self.cleaned_data["name"], self.credentials):
@@ -228,6 +240,19 @@ class UploadForm(CalendarForm):
 
     def add_calendar(self, email: str) -> None:
         save_upload(email, self.calendar, self.cleaned_data["file"], check=self.precondition)
+
+
+class PasswordForm(SerializerForm):
+    """A new password for a stored CalDAV account."""
+
+    password = PasswordField(label=gettext_lazy("New password"), validators=[MaxLengthValidator(MAX_CREDENTIAL_LENGTH)])
+
+    def __init__(self, calendar_name: str, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, auto_id=f"%s_{calendar_name.encode().hex()}", **kwargs)  # an id cannot have spaces
+        self.calendar_name = calendar_name
+
+    def change_password(self, email: str, host: str) -> None:
+        change_caldav_account(email, self.calendar_name, {"password": self.cleaned_data["password"]}, host=host)
 
 
 FORM_CLASSES: dict[str, type[CalendarForm]] = {

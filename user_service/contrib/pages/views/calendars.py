@@ -9,9 +9,10 @@ from django.shortcuts import render
 from django.utils.translation import gettext, gettext_lazy
 from rest_framework.exceptions import NotFound, ParseError, PermissionDenied
 
+from common.contrib.pages.forms import SerializerForm
 from common.domain import timezones
 from common.middleware import CSP_SELF, set_security_headers
-from common.web.views import PageView
+from common.web.views import PageView, format_exception
 from user_service.access.permissions import is_owner
 from user_service.contrib.bookings.links import build_feed_url
 from user_service.contrib.bookings.services import renew_feed_secret
@@ -20,11 +21,12 @@ from user_service.contrib.calendars import store as calendar_store
 from user_service.contrib.calendars.connect import services as connections
 from user_service.contrib.calendars.connect.providers import get_authorization_origins
 from user_service.contrib.calendars.connect.selection import has_list_permission, list_choices, select_calendars
+from user_service.contrib.calendars.exceptions import CalendarListUnavailable
 from user_service.contrib.calendars.models import ACCOUNT_KINDS, OAUTH_KINDS, RESERVATIONS_CALENDAR, CalendarKind
 from user_service.contrib.calendars.serializers import INVALID_NAME, NAME_PATTERN
 from user_service.contrib.pages.context.calendars import build_calendar_row
 from user_service.contrib.pages.context.week import build_navigation_context
-from user_service.contrib.pages.forms.calendars import FORM_CLASSES, CalendarForm, get_available_form_classes
+from user_service.contrib.pages.forms.calendars import FORM_CLASSES, PasswordForm, get_available_form_classes
 from user_service.contrib.pages.paths import calendars_path
 from user_service.contrib.pages.permissions import require_user_access
 
@@ -34,7 +36,7 @@ ONLY_OWNER_CONNECTS = gettext_lazy(
 
 
 class CalendarsPageView(PageView):
-    """List, add, sync and remove a user's calendars.
+    """List, add, change, sync and remove a user's calendars.
 
     `?choose=NAME` lists the calendars of that account, and `?replace=NAME` fills in the form that replaces it.
     """
@@ -50,12 +52,18 @@ class CalendarsPageView(PageView):
         user, calendar = calendar_store.get_calendar(email, name, ACCOUNT_KINDS)
         if calendar.kind in OAUTH_KINDS and not has_list_permission(calendar, user):
             return HttpResponseRedirect(f"{connections.build_connect_path(email, calendar)}&lists")
-        return self._render(email, expanded_name=name, choices=list_choices(email, name))
+        try:
+            return self._render(email, expanded_name=name, choices=list_choices(email, name))
+        except CalendarListUnavailable as exc:  # unlike an error page, the account's row has the remedy
+            response = self._render(email, expanded_name=name, choices_error=format_exception(exc))
+            response.status_code = exc.status_code
+            return response
 
     def post(self, request: HttpRequest, email: str) -> HttpResponse:
         """Run the action of the button that was pressed.
 
         - `choose`: Select which calendars of an account are synced. `counts` has their ids.
+        - `change_password`: Store a new `password` for a CalDAV account. `host` is the server that the page has shown.
         - `feed`: Replace the secret of the bookings feed. The value is the current secret.
         - `read`: Sync a calendar now.
         - `remove`: Remove a calendar.
@@ -65,6 +73,11 @@ class CalendarsPageView(PageView):
         if name := request.POST.get("choose"):
             _require_owner(request, email, connections.ONLY_OWNER_CHOOSES)
             select_calendars(email, name, request.POST.getlist("counts"))
+        elif name := request.POST.get("change_password"):
+            form = PasswordForm(_validate_name(name), request.POST)
+            form.save(lambda: form.change_password(email, request.POST.get("host", "")))
+            if form.errors:
+                return self._render(email, form)
         elif "feed" in request.POST:
             renew_feed_secret(email, request.POST["feed"])
             return HttpResponseRedirect(f"{calendars_path(email)}#bookings")
@@ -88,7 +101,7 @@ class CalendarsPageView(PageView):
             return HttpResponseRedirect(connections.build_connect_path(email, form.calendar))
         return HttpResponseRedirect(f"{calendars_path(email)}#saved")
 
-    def _render(self, email: str, submitted_form: CalendarForm | None = None, **extra_context: Any) -> HttpResponse:
+    def _render(self, email: str, submitted_form: SerializerForm | None = None, **extra_context: Any) -> HttpResponse:
         """Render the page. While the store is down it has no list, but keeps the visitor's input."""
         forms = [
             submitted_form if isinstance(submitted_form, form_class) else form_class()
@@ -101,7 +114,7 @@ class CalendarsPageView(PageView):
             tz = timezones.get_timezone(user.timezone)
             is_own_page = is_owner(self.request, email)
             rows = [
-                build_calendar_row(email, calendar, tz, is_owner=is_own_page)
+                build_calendar_row(email, calendar, tz, is_owner=is_own_page, submitted_form=submitted_form)
                 for calendar in calendars.values()
                 if calendar.name != RESERVATIONS_CALENDAR
             ]
@@ -113,6 +126,7 @@ class CalendarsPageView(PageView):
                 user=user,
                 timezone=user.timezone,
                 rows=rows,
+                has_sync_error=any(row.has_error for row in rows),
                 shows_times=any(row.calendar.kind != CalendarKind.UPLOAD for row in rows),
                 feed_url=build_feed_url(self.request, user),
             )

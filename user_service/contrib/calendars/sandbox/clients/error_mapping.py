@@ -12,6 +12,7 @@ from http import HTTPStatus
 from typing import NamedTuple
 
 from user_service.contrib.calendars.sandbox.exceptions import (
+    PASSWORD_REJECTED,
     RECONNECT,
     OperatorActionRequired,
     RetryableSyncError,
@@ -122,7 +123,7 @@ API_STATUS_ERRORS: dict[int, ErrorTemplate] = {
 }
 # HTTP statuses of feeds and CalDAV servers. Google and Outlook sometimes return 403 or 404 for a few minutes.
 HTTP_STATUS_ERRORS: dict[int, ErrorTemplate] = {
-    HTTPStatus.UNAUTHORIZED: ErrorTemplate(UserActionRequired, "{server} does not accept this username and password."),
+    HTTPStatus.UNAUTHORIZED: ErrorTemplate(UserActionRequired, PASSWORD_REJECTED),
     HTTPStatus.FORBIDDEN: ErrorTemplate(RetryableSyncError, "{server} denies access to this address."),
     HTTPStatus.NOT_FOUND: ErrorTemplate(RetryableSyncError, "{server} has nothing at this address."),
     HTTPStatus.GONE: ErrorTemplate(UserActionRequired, "{server} no longer has this calendar."),

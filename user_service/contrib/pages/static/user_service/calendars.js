@@ -12,6 +12,7 @@ async function showSyncResults() {
     const response = await fetch(location.pathname).catch(() => null);
     if (!response?.ok) continue;
     const page = new DOMParser().parseFromString(await response.text(), "text/html");
+    if (!page.getElementById("saved")) document.getElementById("saved")?.remove(); // a sync has failed
     for (const row of page.querySelectorAll("[data-calendar]:not([data-syncing])")) {
       const oldRow = syncingRows.find(({ dataset }) => dataset.calendar === row.dataset.calendar);
       const isInUse = oldRow?.matches(":focus-within, :has([open], fieldset)");
