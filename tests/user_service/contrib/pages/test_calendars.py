@@ -194,6 +194,25 @@ def test_advice_for_a_reset_link_opens_a_form_that_keeps_the_settings(visitor: C
     assert SECRET not in page
 
 
+def list_headings_and_buttons(page: Any) -> list[str]:
+    """Return the headings of the forms that add or replace a calendar, and the label of each one's button."""
+    found = re.findall(r'<h2>([^<]* a calendar)</h2>|<button name="add" value="(\w+)">([^<]*)', page.text)
+    return [heading or f"{kind}: {label}" for heading, kind, label in found]
+
+
+def test_form_that_replaces_a_calendar_says_so(visitor: Client) -> None:
+    account = {"add": "caldav", "name": "Home", "url": "https://dav.example.org", "username": "ann", "password": "x"}
+    submit(visitor, **account)
+    others = ["Add a calendar", "feed: Add", "upload: Add"]
+    replacing = ["Replace a calendar", "caldav: Replace", *others]
+
+    assert list_headings_and_buttons(visitor.get(PAGE)) == ["Add a calendar", "feed: Add", "caldav: Add", "upload: Add"]
+    assert list_headings_and_buttons(visitor.get(f"{PAGE}?replace=Home")) == replacing
+    assert list_headings_and_buttons(submit(visitor, **account | {"url": "dav"}, may_replace="on")) == replacing
+    taken = submit(visitor, **account)
+    assert list_headings_and_buttons(taken) == ["Add or replace a calendar", "caldav: Add or replace", *others]
+
+
 def list_pages_with_notice(visitor: Client) -> list[str]:
     link = f'<a href="{PAGE}">Check your calendars</a>'
     return [path for path in ("/start", "/week/ann@example.org", "/event/new") if link in visitor.get(path).text]

@@ -5,7 +5,7 @@ from typing import Any, ClassVar, cast
 from django import forms
 from django.conf import settings
 from django.core.validators import MaxLengthValidator
-from django.utils.translation import gettext_lazy
+from django.utils.translation import gettext, gettext_lazy
 from rest_framework.exceptions import APIException
 
 from common.contrib.pages.forms import SerializerForm
@@ -57,7 +57,7 @@ class CalendarForm(SerializerForm):
 
     kind: ClassVar[str]
     title: ClassVar[Any]
-    submit_label: ClassVar[Any] = gettext_lazy("Add")
+    add_label: ClassVar[Any] = gettext_lazy("Add")
     conflict_fields = {CalendarExists: "name"}
 
     name = forms.CharField(label=gettext_lazy("Name"), initial=gettext_lazy("Calendar"))
@@ -92,6 +92,22 @@ class CalendarForm(SerializerForm):
             "may_replace": True,
         }
 
+    @property
+    def offers_replacing(self) -> bool:
+        return self.has_conflict or bool(self["may_replace"].value())
+
+    @property
+    def heading(self) -> str:
+        if self.has_conflict:  # the visitor either confirms, or enters another name
+            return gettext("Add or replace a calendar")
+        return gettext("Replace a calendar") if self.offers_replacing else gettext("Add a calendar")
+
+    @property
+    def submit_label(self) -> str:
+        if self.has_conflict:
+            return gettext("Add or replace")
+        return gettext("Replace") if self.offers_replacing else str(self.add_label)
+
     def clean_name(self) -> str:
         name: str = self.cleaned_data["name"]
         if not NAME_PATTERN.fullmatch(name):
@@ -122,7 +138,7 @@ class CalendarForm(SerializerForm):
 class OAuthCalendarForm(CalendarForm):
     """An account at a provider. The user gives their consent there in the next step."""
 
-    submit_label = gettext_lazy("Connect")
+    add_label = gettext_lazy("Connect")
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)

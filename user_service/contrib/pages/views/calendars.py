@@ -130,6 +130,7 @@ class CalendarsPageView(PageView):
                 shows_times=any(row.calendar.kind != CalendarKind.UPLOAD for row in rows),
                 feed_url=build_feed_url(self.request, user),
             )
+        forms.sort(key=lambda form: not form.offers_replacing)  # it has a heading of its own, above the others
         # Render first: the Content-Security-Policy below only allows inline styles that have already been rendered.
         response = render(self.request, self.template_name, context, status=status)
         response.headers["Cache-Control"] = "no-store"  # the form may contain the secret URL of a feed
