@@ -188,6 +188,7 @@ def sync_caldav(calendar: Calendar, user: User, start: int, end: int) -> Calenda
     missing = tuple(MissingCalendar(name, unlisted_reason) for name, _ in unlisted.values())
     names = {url: name for url, (name, is_selected) in account["names"].items() if is_selected}
     errors = _deserialize_errors(account["errors"])
+    failed_urls = errors.keys() - account["event_counts"].keys()  # the others have arrived in part
     caldav_state = caldav.AccountState.from_json(account["state"])
     busy_times = _get_stored_busy_times(calendar, previous_state, names)
 
@@ -199,6 +200,7 @@ def sync_caldav(calendar: Calendar, user: User, start: int, end: int) -> Calenda
         for url, result in zip(event_counts, results, strict=True):
             if result["error"]:
                 errors[url] = CalendarParseError(result["error"])
+                failed_urls.add(url)
             else:
                 busy_times[url] = _to_remote_busy_times(result["busy"], result["unread_events"], result["appointments"])
 
@@ -212,8 +214,7 @@ def sync_caldav(calendar: Calendar, user: User, start: int, end: int) -> Calenda
         timezone=user.timezone,
         encrypted_names=encrypt(account["names"] | unlisted, calendar, user),
     )
-    all_failed = len(errors) == len(names)
-    if all_failed:
+    if failed_urls == names.keys():
         # Store the state anyway, so that the next sync starts with another calendar, and the user can select others.
         error = next(iter(errors.values()), RetryableSyncError(SELECTION_GONE.format(server=calendar.host)))
         error.calendar = replace(calendar.with_sync_state(sync_state), missing=missing)

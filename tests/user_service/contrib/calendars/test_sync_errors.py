@@ -500,6 +500,50 @@ def test_calendar_that_fails_after_a_new_password_keeps_its_busy_times(client, d
     assert ([item["name"] for item in get_work_calendar(client)["missing"]], len(busy(client))) == (["Team"], 3)
 
 
+@pytest.fixture
+def series_dav(client):
+    """Its time range misses a series of 30 days ago with an RDATE in 10 days. `rdate_query` finds that."""
+    series = calendar(event(-720, -719, f"RDATE:{NINE + 240 * HOUR:%Y%m%dT%H%M%SZ}")).decode()
+    found = multistatus(response("/ann/work/series.ics", f"<C:calendar-data>{series}</C:calendar-data>"))
+    with DAV() as dav:
+
+        def report(connection):
+            body = dav.received[-1].body
+            behaviors = {b"time-range": events(event(0, 1)), b"RDATE": dav.rdate_query, b"multiget": found}
+            next((behave for word, behave in behaviors.items() if word in body), multistatus())(connection)
+
+        del dav.listed["team"]
+        dav.rdate_query = dav.working_rdate_query = found
+        dav.routes["REPORT /ann/work/"] = report
+        put(client, WORK, {"kind": "caldav", "url": dav.url, "username": USERNAME, "password": PASSWORD})
+        yield dav
+
+
+@pytest.mark.parametrize("failure", ["drop", pytest.param("hang", marks=pytest.mark.extended)])
+def test_rdate_query_without_a_response_is_reported_and_repeated(client, series_dav, failure):
+    series_dav.rdate_query = series_dav.hang if failure == "hang" else close_connection
+
+    during = sync_again(client)
+
+    assert (during["state"], [item["name"] for item in during["missing"]]) == ("ok", ["Work"])
+    assert (busy(client), get_warnings(client)) == ([interval(0, 1)], {"partial"})
+    series_dav.rdate_query = series_dav.working_rdate_query
+    assert sync_again(client)["missing"] == []
+    assert (busy(client), get_warnings(client)) == ([interval(0, 1), interval(240, 241)], set())
+
+
+@pytest.mark.parametrize(("status", "is_repeated"), [(403, False), (501, False), (429, True), (503, True)])
+def test_rejected_rdate_query_is_not_reported_but_repeated_after_an_outage(client, series_dav, status, is_repeated):
+    series_dav.rdate_query = respond_with(b"", f"{status} Oops")
+    sync_due()
+    assert (busy(client), get_warnings(client)) == ([interval(0, 1)], set())
+
+    series_dav.rdate_query = series_dav.working_rdate_query
+    sync_again(client)
+
+    assert (interval(240, 241) in busy(client)) == is_repeated
+
+
 def test_event_that_a_caldav_server_cannot_send_does_not_affect_the_others(client: APIClient, dav: DAV) -> None:
     dav.listed["team"] = response("/ann/team/", properties(displayname("team"), version="2"))
     with override_route(dav, "REPORT /ann/team/", events(event(2, 3), event(6, 7), broken="HTTP/1.1 500 Oops")):

@@ -21,6 +21,7 @@ from user_service.contrib.calendars.sandbox.clients.caldav_discovery import (
     list_calendars,
 )
 from user_service.contrib.calendars.sandbox.clients.caldav_events import (
+    UNREAD_SERIES,
     fetch_calendar,
     fetch_missed_series,
     is_matched_by_recurrence,
@@ -30,6 +31,7 @@ from user_service.contrib.calendars.sandbox.clients.http import (
     Fetcher,
     FetchLimits,
     NetworkPolicy,
+    NoResponse,
     normalize_url,
 )
 from user_service.contrib.calendars.sandbox.clients.webdav import DAV, Properties, normalize_path
@@ -38,6 +40,7 @@ from user_service.contrib.calendars.sandbox.exceptions import (
     RetryableSyncError,
     SerializedError,
     SyncError,
+    TransientSyncError,
     UserActionRequired,
 )
 
@@ -65,7 +68,7 @@ class AccountState:
 
     Attributes:
         account_hash: Identifies the URL and the username for which the state is valid.
-        versions: The version of each calendar that was fetched, by URL.
+        versions: The version of each calendar that was fetched, by URL. With "", it is fetched again.
         resume_url: The first calendar for which the sync ran out of time, or "".
         expands_recurrences: Whether the server is known to match a series by its later occurrences.
     """
@@ -111,7 +114,7 @@ def get_synced_urls(state: Mapping[str, Any]) -> Collection[str]:
 
 
 class AccountResult(TypedDict):
-    """The result of `fetch_account`. Calendars are keyed by URL."""
+    """The result of `fetch_account`. Calendars are keyed by URL, and a partly fetched one also has an error."""
 
     state: dict[str, Any]  # an AccountState
     names: CalendarNames
@@ -181,6 +184,7 @@ class _AccountDownloader:
         self._days = days
         self._previous_versions = previous.versions if previous else {}
         self._first_url = previous.resume_url if previous else ""
+        self._has_unanswered_query = False
         self.expands_recurrences = previous.expands_recurrences if previous else False
         self.resume_url = ""
         self.versions: dict[str, str] = {}
@@ -191,32 +195,50 @@ class _AccountDownloader:
         # Start with the calendar for which the previous sync ran out of time.
         urls = list(calendars)
         offset = urls.index(self._first_url) if self._first_url in calendars else 0
+        postponed_urls = []
         for index, url in enumerate(urls[offset:] + urls[:offset]):
-            version = _compute_version(calendars[url], self._days)
-            if not version or version != self._previous_versions.get(url):
-                try:
-                    self.events[url] = self._fetch_calendar(url, calendars[url], is_first=index == 0)
-                except SyncError as exc:
-                    self.errors[url] = exc
-                    # The first calendar had the whole time budget, so starting with it again would not help.
-                    if self._fetcher.is_past_deadline and index > 0 and not self.resume_url:
-                        self.resume_url = url
-                    continue
-            self.versions[url] = version
-        # Even a server that expands RRULEs may miss RDATEs. This query is best effort, so it gets the remaining time.
-        for url, events in self.events.items():
-            events.update(fetch_missed_series(self._fetcher, url, events, "RDATE"))
+            version = self.versions[url] = _compute_version(calendars[url], self._days)
+            if version and version == self._previous_versions.get(url):
+                continue
+            try:
+                self.events[url] = self._fetch_calendar(url, calendars[url], is_first=index == 0)
+                # Even a server that expands RRULEs may miss RDATEs. If such queries hang, other calendars come first.
+                if self._has_unanswered_query:
+                    postponed_urls.append(url)
+                else:
+                    self._add_missed_series(url, self.events[url], "RDATE")
+            except SyncError as exc:
+                self.errors[url] = exc
+                del self.versions[url]
+                # The first calendar had the whole time budget, so starting with it again would not help.
+                if self._fetcher.is_past_deadline and index > 0 and not self.resume_url:
+                    self.resume_url = url
+        for url in postponed_urls:
+            self._add_missed_series(url, self.events[url], "RDATE")
 
     def _fetch_calendar(self, url: str, properties: Properties, *, is_first: bool) -> dict[str, bytes]:
         events = fetch_calendar(self._fetcher, url, properties, self._days)
         if not self.expands_recurrences:
             self.expands_recurrences = any(is_matched_by_recurrence(event, self._days) for event in events.values())
         if not self.expands_recurrences:
-            events.update(fetch_missed_series(self._fetcher, url, events, "RRULE"))
+            self._add_missed_series(url, events, "RRULE")
             # The deadline may have cut that query short. Fail, so that the next sync starts with this calendar.
             if self._fetcher.is_past_deadline and not is_first:
                 raise RetryableSyncError(f"{parse_url(url).host} does not answer in time.")
         return events
+
+    def _add_missed_series(self, url: str, events: dict[str, bytes], rule_property: str) -> None:
+        """Add to `events`, which count even if this fails. After a temporary failure, the next sync tries again."""
+        try:
+            events.update(fetch_missed_series(self._fetcher, url, events, rule_property))
+        except RetryableSyncError as exc:
+            if rule_property == "RRULE":
+                events.update(UNREAD_SERIES)
+            if isinstance(exc, NoResponse | TransientSyncError):
+                self.versions[url] = ""
+            if isinstance(exc, NoResponse):  # a server that rejects the query may always do so, which nobody can mend
+                self.errors[url] = exc
+                self._has_unanswered_query = True
 
 
 def _get_display_name(url: str, properties: Properties) -> str:

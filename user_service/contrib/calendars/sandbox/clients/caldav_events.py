@@ -24,7 +24,7 @@ from user_service.contrib.calendars.sandbox.exceptions import RetryableSyncError
 MULTIGET_BATCH_SIZE = 200
 
 # How servers reject a query that they do not support.
-_UNSUPPORTED_QUERY_STATUSES = range(400, 502)
+_UNSUPPORTED_QUERY_STATUSES = set(range(400, 502)) - {HTTPStatus.TOO_MANY_REQUESTS}
 
 _PROPFIND_MEMBERS = f"<propfind {NAMESPACES}><prop><getetag/></prop></propfind>"
 _FREE_BUSY_QUERY = f"<C:free-busy-query {NAMESPACES}>{{time_range}}</C:free-busy-query>"
@@ -35,7 +35,8 @@ _MULTIGET = f"<C:calendar-multiget {NAMESPACES}><prop><C:calendar-data/></prop>{
 
 # A placeholder for an event that the server lists but does not send. The parser counts it as unread.
 _UNREADABLE_EVENT = b"BEGIN:VCALENDAR\r\nBEGIN:VEVENT\r\nEND:VEVENT\r\nEND:VCALENDAR\r\n"
-_PLACEHOLDER_PATH = ""  # no real event has this path
+# Stands in for the series that a failed query would have found. No real event has this path.
+UNREAD_SERIES = {"": _UNREADABLE_EVENT}
 _VTIMEZONE = re.compile(rb"^BEGIN:VTIMEZONE.*?(?:^END:VTIMEZONE|\Z)", re.DOTALL | re.MULTILINE)
 _START_OR_END_DATE = re.compile(rb"^DT(?:START|END)\b.*?:(\d{8})", re.MULTILINE)
 
@@ -65,7 +66,7 @@ def fetch_missed_series(fetcher: Fetcher, url: str, fetched: Collection[str], ru
     """Return the events with an RRULE or RDATE that the time-range query missed because they start before the window.
 
     Xandikos and Zimbra match only the first occurrence of a series, and so does sabre/dav for an RDATE. Some releases
-    of Stalwart never match anything. If the RRULE query fails, one unread event stands in for the missing series.
+    of Stalwart never match anything. Raise SyncError, unless the server does not support the query.
     """
     if url in fetched:  # `fetch_calendar` returned a VFREEBUSY, not events
         return {}
@@ -79,8 +80,6 @@ def fetch_missed_series(fetcher: Fetcher, url: str, fetched: Collection[str], ru
             if paths and _query_events(fetcher, url, _CALENDAR_QUERY.format(prop="<getetag/>", filter="")):
                 return {}  # queries work, so all events are outside the window
         return _multiget_events(fetcher, url, sorted(paths.difference(fetched)))
-    except RetryableSyncError:
-        return {_PLACEHOLDER_PATH: _UNREADABLE_EVENT} if rule_property == "RRULE" else {}
     finally:
         fetcher.remaining_bytes = remaining_bytes
 

@@ -69,7 +69,11 @@ class FetchLimits(NamedTuple):
     read_timeout: float
 
 
-class HostUnreachable(RetryableSyncError):  # noqa: N818
+class NoResponse(RetryableSyncError):  # noqa: N818
+    """A request was not sent, or its response has not arrived whole."""
+
+
+class HostUnreachable(NoResponse):
     """The connection or the TLS handshake failed."""
 
 
@@ -275,7 +279,7 @@ class Fetcher:
         auth = self._auth if self.trusts(url) else None
         remaining_seconds = self._deadline - time.monotonic()
         if remaining_seconds <= 0:
-            raise RetryableSyncError(f"{host} does not answer in time.")
+            raise NoResponse(f"{host} does not answer in time.")
         timeout = min(CONNECT_TIMEOUT_SECONDS, remaining_seconds), min(self._limits.read_timeout, remaining_seconds)
         try:
             request = requests.Request(method, url, {**_DEFAULT_HEADERS, **headers}, data=body, auth=auth).prepare()
@@ -292,16 +296,16 @@ class Fetcher:
         except socket.gaierror:
             if "." not in host:  # "not found" would reveal which hosts exist in our own network
                 raise UserActionRequired(NOT_PUBLIC) from None
-            raise RetryableSyncError(f"{host} is not found.") from None
+            raise NoResponse(f"{host} is not found.") from None
         except requests.exceptions.SSLError:
             raise HostUnreachable(f"{host} has no valid certificate.") from None
         except requests.Timeout as exc:
-            error_class = HostUnreachable if isinstance(exc, requests.ConnectTimeout) else RetryableSyncError
+            error_class = HostUnreachable if isinstance(exc, requests.ConnectTimeout) else NoResponse
             raise error_class(f"{host} does not answer in time.") from None
         except (requests.exceptions.InvalidURL, requests.exceptions.InvalidSchema, UnicodeError):
             raise UserActionRequired(INVALID_URL) from None
         except (requests.RequestException, HTTPError) as exc:
-            error_class = ConnectionDropped if isinstance(exc, requests.ConnectionError) else RetryableSyncError
+            error_class = ConnectionDropped if isinstance(exc, requests.ConnectionError) else NoResponse
             raise error_class(f"{host} cannot be reached, or its answer is invalid.") from None
 
     def _read_body(self, response: requests.Response) -> bytes:

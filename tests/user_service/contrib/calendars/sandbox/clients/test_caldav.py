@@ -309,8 +309,7 @@ def test_next_sync_starts_with_the_calendar_that_timed_out(hostile: Hostile, mon
     }
 
     def sync_account(state: dict[str, Any]) -> tuple[dict[str, Any], list[str]]:
-        credentials, days = http.Credentials(USERNAME, PASSWORD), range(START // 1440, END // 1440)
-        result, _ = caldav.fetch_account(sync.get_network_policy(), hostile.url, credentials, state, days)
+        result = fetch_in_process(hostile.url, state)
         assert {reason for _, reason, _ in result["errors"].values()} <= {"127.0.0.1 does not answer in time."}
         return result["state"], [url[-2] for url in result["errors"]]
 
@@ -374,8 +373,42 @@ def test_failed_query_for_missed_series_only_counts_an_unread_event(hostile: Hos
             assert len(fetched_events(fetch(hostile.url))) == 1 + warnings
 
 
+def fetch_in_process(url, state):
+    credentials, days = http.Credentials(USERNAME, PASSWORD), range(START // 1440, END // 1440)
+    result, _ = caldav.fetch_account(sync.get_network_policy(), url, credentials, state, days)
+    return result
+
+
+def test_hanging_rdate_queries_leave_time_for_the_events_of_all_calendars(hostile, monkeypatch):
+    monkeypatch.setattr(caldav, "READ_TIMEOUT_SECONDS", 2)
+    monkeypatch.setattr(caldav, "DEADLINE_SECONDS", 3.2)
+    hostile.routes["PROPFIND /dav/"] = multistatus(*(collection(f"/dav/{name}/") for name in "abc"))
+    hanging = respond_by_body(hostile, RDATE=hostile.hang, time_range=respond_with_events(SERIES))
+    hostile.routes |= {f"REPORT /dav/{name}/": hanging for name in "abc"}
+
+    first = fetch_in_process(hostile.url, {})
+
+    assert [url[-2] for url in first["event_counts"]] == ["a", "b", "c"]
+    assert [url[-2] for url in first["errors"]] == ["a", "b", "c"], "the query of the last one is skipped"
+    hostile.routes |= {f"REPORT /dav/{name}/": respond_with_events(SERIES) for name in "abc"}
+    second = fetch_in_process(hostile.url, first["state"])
+    assert (len(second["event_counts"]), second["errors"]) == (3, {})
+
+
+@pytest.mark.parametrize("failure", [close_connection, respond_with(b"", "503 Oops")], ids=["drop", "outage"])
+def test_calendar_is_fetched_again_after_its_rrule_query_has_failed(hostile, failure):
+    events = respond_with_events("BEGIN:VCALENDAR")
+    hostile.routes["REPORT /dav/team/"] = respond_by_body(hostile, RRULE=failure, time_range=events)
+    first = fetch_in_process(hostile.url, {})
+    hostile.routes["REPORT /dav/team/"] = respond_by_body(hostile, time_range=events)
+
+    second = fetch_in_process(hostile.url, first["state"])
+
+    assert [list(result["event_counts"].values()) for result in (first, second)] == [[2], [1]]
+
+
 def test_dropped_requests_are_repeated_once(hostile: Hostile) -> None:
-    """SOGo drops connections. A failed query for missed series would leave an unread event until the next change."""
+    """SOGo drops connections. A failed query for missed series would leave an unread event until the next sync."""
     hostile.routes["PROPFIND /dav/"] = in_sequence(close_connection, hostile.routes["PROPFIND /dav/"])
     hostile.routes["REPORT /dav/team/"] = respond_by_body(
         hostile,
