@@ -2,6 +2,7 @@
 
 import html
 import re
+from base64 import b64decode
 from collections.abc import Iterator
 from datetime import UTC, datetime, timedelta
 from http import HTTPStatus
@@ -192,6 +193,25 @@ def test_advice_for_a_reset_link_opens_a_form_that_keeps_the_settings(visitor: C
     assert re.findall(r'value="([^"]+)"[^>]* id="feed_', page) == ["Work", "ann@work.example"]
     assert re.findall(r'id="(feed_\w+)" checked', page) == ["feed_is_free", "feed_may_replace"]
     assert SECRET not in page
+
+
+@pytest.mark.parametrize("language", ["en", "de", "es", "fr"])
+def test_advice_on_the_password_in_a_link_works_for_every_character(visitor: Client, language: str) -> None:
+    page = visitor.get(PAGE, headers={"Accept-Language": language}).text
+    [advice] = re.findall(r'id="feed_url_helptext">(.*?)</', page)
+    printable = "".join(map(chr, range(0x20, 0x7F)))
+    for password in ("k9%Tq@2x", "a%41", printable):
+        encoded = password
+        for character, code in re.findall(r" (\S) \w+ (%\w\w)", html.unescape(advice)):
+            encoded = encoded.replace(character, code)
+        with StubServer() as feed:
+            feed.behave = respond_with(file(BUSY).read(), "200 OK", "text/calendar")
+            url = feed.url.replace("//", f"//ann:{encoded}@")
+            assert submit(visitor, add="feed", name="Work", url=url, may_replace="on").status_code == HTTPStatus.FOUND
+            sync_due()
+
+        sent = [b64decode(received.headers["Authorization"].split()[1]).decode() for received in feed.received]
+        assert sent == [f"ann:{password}"]
 
 
 def list_headings_and_buttons(page: Any) -> list[str]:

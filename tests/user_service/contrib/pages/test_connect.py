@@ -1,5 +1,6 @@
 """Connecting Google Calendar and Microsoft 365 on the Calendars page."""
 
+import re
 from collections.abc import Iterator
 from typing import Any
 
@@ -9,7 +10,7 @@ from cryptography.fernet import Fernet
 from django.test import Client
 from rest_framework.test import APIClient
 
-from tests.support.calendar_api import HOUR, NINE, busy, interval, sync_due
+from tests.support.calendar_api import HOUR, NINE, busy, connect, interval, sync_due
 from tests.support.oauth_calendars import ACCOUNT, CLIENT, Google, Microsoft
 from tests.support.stub_server import respond_with
 
@@ -95,6 +96,20 @@ def test_user_selects_which_google_calendars_to_sync(google: Google, client: API
     assert "Choir is missing. Google Calendar does not find this calendar" in browser.get(PAGE).content.decode()
     assert '<a href="?choose=Mine#choices">deselect it or choose another</a>' in browser.get(PAGE).text
     assert "Check your calendars" in browser.get("/week/ann@example.org").text
+
+
+@pytest.mark.parametrize("others", [["primary"], []], ids=["among others", "alone"])
+def test_missing_holiday_calendar_of_google_leads_to_a_link(
+    google: Google, client: APIClient, others: list[str]
+) -> None:
+    work = connect(client, google, calendars=[*others, "en.german#holiday@group.v.calendar.google.com"])
+
+    [reason] = [item["reason"] for item in work["missing"]] or [work["reason"]]
+    assert reason.endswith("Deselect this calendar, and add the holidays by link.")
+    page = Client().get(PAGE).text
+    assert (reason in page, "gone for good" in page) == (True, False)
+    [(path, anchor)] = re.findall(r'href="(/manual/[^"#]+)#([^"]+)"', page)
+    assert f'id="{anchor}"' in Client().get(path).text
 
 
 def test_user_selects_which_microsoft_calendars_to_sync(ann: dict[str, Any], client: APIClient, settings: Any) -> None:

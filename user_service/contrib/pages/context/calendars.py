@@ -21,7 +21,7 @@ from user_service.contrib.calendars.models import (
     TentativePolicy,
 )
 from user_service.contrib.calendars.sandbox.clients.oauth import PROVIDER_NAMES
-from user_service.contrib.calendars.sandbox.exceptions import PASSWORD_REJECTED
+from user_service.contrib.calendars.sandbox.exceptions import NO_GOOGLE_HOLIDAYS, PASSWORD_REJECTED
 from user_service.contrib.calendars.services import get_calendars_with_errors
 from user_service.contrib.pages.forms.calendars import PasswordForm
 from user_service.contrib.pages.paths import calendars_path
@@ -66,6 +66,7 @@ class CalendarRow:
     replace_url: str
     password_form: PasswordForm | None
     needs_password: bool
+    needs_holiday_link: bool
 
     @property
     def status_class(self) -> str:
@@ -122,6 +123,7 @@ def build_calendar_row(
         replace_url=f"?{urlencode({'replace': calendar.name})}#add-{calendar.kind}",
         password_form=_build_password_form(calendar, submitted_form),
         needs_password=calendar.has_reason(PASSWORD_REJECTED) and not is_syncing,
+        needs_holiday_link=NO_GOOGLE_HOLIDAYS in calendar.sync_error,
     )
 
 

@@ -203,7 +203,8 @@ class FeedForm(RemoteCalendarForm):
         help_text=gettext_lazy(
             "It starts with https: or webcal:. In Google Calendar it is the “secret address in iCal format”, in "
             "Outlook the ICS link of a published calendar. If it needs a password, write it as "
-            "https://name:password@example.org/… In the password, write @ as %40, # as %23, / as %2F and ? as %3F."
+            "https://name:password@example.org/… In the password, first write % as %25, then @ as %40, # as %23, "
+            "/ as %2F, \\ as %5C and ? as %3F."
         ),
         widget=forms.URLInput(_VERBATIM_ATTRS),
     )

@@ -24,6 +24,7 @@ from user_service.contrib.calendars.sandbox.clients.oauth import (
     iter_items,
 )
 from user_service.contrib.calendars.sandbox.exceptions import (
+    NO_GOOGLE_HOLIDAYS,
     RetryableSyncError,
     SerializedError,
     SyncError,
@@ -41,6 +42,8 @@ SPARED_SECONDS = 8.0
 GOOGLE_QUERY_MINUTES = 60 * DAY_MINUTES
 EVENTS_PER_PAGE = 1000
 
+# Google lists such calendars, but by public reports its free/busy query does not find them.
+_GOOGLE_HOLIDAY_SUFFIX = "#holiday@group.v.calendar.google.com"
 # What JSON of an unexpected shape raises.
 _MALFORMED_JSON_ERRORS = (AttributeError, LookupError, TypeError, ValueError)
 
@@ -158,8 +161,10 @@ def _parse_google_busy_times(
     busy_lists = [member["busy"] for member in members if "busy" in member and not member.get("errors")]
     codes = [error.get("reason") for entry in (group, *members) for error in entry.get("errors", [])]
 
-    error = None
-    if codes or not busy_lists or len(busy_lists) < len(members):
+    error: SyncError | None = None
+    if "notFound" in codes and calendar_id.endswith(_GOOGLE_HOLIDAY_SUFFIX):
+        error = RetryableSyncError(NO_GOOGLE_HOLIDAYS)
+    elif codes or not busy_lists or len(busy_lists) < len(members):
         error = error_for_code(
             API_ERROR_CODES, codes[0] if codes else DEFAULT_CODE, PROVIDER_NAMES[CalendarKind.GOOGLE]
         )
