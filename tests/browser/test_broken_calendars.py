@@ -1,6 +1,8 @@
 """Dora's calendar stops syncing. Each warning appears, and goes away once she has followed the page's advice."""
 
-from datetime import timedelta
+from datetime import datetime, timedelta
+from string import punctuation
+from urllib.parse import quote
 
 import pytest
 import requests
@@ -20,6 +22,7 @@ pytestmark = pytest.mark.extended
 DORA = "dora@example.org"
 NEW_PASSWORD = "new-secret"
 EVERYWHERE = ["Meetings", "My week", "poll", "common", "suggest"]
+UP_TO_DATE = "//*[@data-calendar='Calendar']//p[contains(., 'Up to date.')]"
 POLL_NOTE = "Someone’s calendar isn’t fully synced, so they may be busy at these times."
 
 
@@ -31,13 +34,16 @@ def system(request, browser, tmp_path_factory):
         yield running
 
 
+def add_calendar(server, name, start):
+    server.add_calendar(name)
+    times = {"DTSTART": at(DAY, start), "DTEND": at(DAY, start) + timedelta(hours=1)}
+    server.put(name, "1", *(f"{key};TZID={TIMEZONE}:{time:%Y%m%dT%H%M%S}" for key, time in times.items()))
+
+
 @pytest.fixture
 def radicale():
     with Radicale() as server:
-        server.add_calendar("work")
-        start = at(DAY, "09:00")
-        times = {"DTSTART": start, "DTEND": start + timedelta(hours=1)}
-        server.put("work", "1", *(f"{name};TZID={TIMEZONE}:{time:%Y%m%dT%H%M%S}" for name, time in times.items()))
+        add_calendar(server, "work", "09:00")
         yield server
 
 
@@ -76,9 +82,28 @@ class Dora:
         for name, value in values.items():
             self.tab.fill(f"//*[@id='{kind}_{name}']", value)
         self.tab.click(f"//button[@name='add'][@value='{kind}']")
-        self.tab.wait_for(text("Up to date."))
+        self.tab.wait_for(UP_TO_DATE)
 
-    def list_warnings(self):
+    def sync_until(self, words):
+        self.open(f"/week/{DORA}/calendars")
+        self.tab.click(button("Sync now"))
+        self.tab.wait_for(f"//li[not(@data-syncing)][contains(normalize-space(), '{words}')]")
+
+    def list_choices(self):
+        labels = "[...document.querySelectorAll('#choices label')]"
+        choices = self.tab.evaluate(f"{labels}.map(({{ innerText, control }}) => [innerText, control.checked])")
+        return {label.strip().removeprefix(f"{USERNAME}/"): is_ticked for label, is_ticked in choices}
+
+    def toggle_and_save(self, *names):
+        for name in names:
+            self.tab.click(f"//input[@name='counts'][contains(@value, '/{name}/')]")
+        self.tab.click(button("Save"))
+        self.tab.wait_for(UP_TO_DATE)
+
+    def count_busy_times(self):
+        return {item["name"]: item["busy_count"] for item in self.call("GET", f"/users/{DORA}/calendars")["calendars"]}
+
+    def list_warnings(self, command_note="A calendar of Dora could not be synced lately."):
         found = {}
         for name, path in (("Meetings", "/start"), ("My week", f"/week/{DORA}")):
             self.open(path)
@@ -88,7 +113,7 @@ class Dora:
         found["poll"] = POLL_NOTE in self.tab.evaluate("document.getElementById('best').innerText")
         for service, name in (("availability_service", "common"), ("suggestion_service", "suggest")):
             result = self.run(service, name, DORA, "--start", str(DAY), W2MEET_TOKEN=self.token)
-            found[name] = "A calendar of Dora could not be synced lately." in result.err
+            found[name] = command_note in result.err
         return [name for name, is_shown in found.items() if is_shown]
 
 
@@ -99,32 +124,89 @@ def dora(system, tab):
     dora.run("user_service", "delete_user", DORA, "--yes")
 
 
-def get_form_values(kind, radicale, password):
-    if kind == "caldav":
-        return {"url": radicale.url, "username": USERNAME, "password": password}
-    return {"url": f"{radicale.url.replace('//', f'//{USERNAME}:{password}@')}{radicale.home}work/"}
+def test_warnings_come_with_a_changed_password_of_a_feed_and_go_with_the_new_link(dora, tab, radicale):
+    def build_link(password):
+        return f"{radicale.url.replace('//', f'//{USERNAME}:{password}@')}{radicale.home}work/"
 
-
-@pytest.mark.parametrize(("kind", "advice"), [("feed", "enter the new link"), ("caldav", "enter the account again")])
-def test_warnings_come_with_a_changed_password_and_go_with_the_new_one(dora, tab, radicale, kind, advice):
     dora.open(f"/week/{DORA}/calendars")
-    tab.click(f"//*[@id='add-{kind}']/summary")
-    dora.submit_calendar(kind, get_form_values(kind, radicale, PASSWORD))
+    tab.click("//*[@id='add-feed']/summary")
+    dora.submit_calendar("feed", {"url": build_link(PASSWORD)})
     assert dora.list_warnings() == []
 
-    radicale.set_password(NEW_PASSWORD)
-    dora.open(f"/week/{DORA}/calendars")
-    tab.click(button("Sync now"))
-    tab.wait_for(text("does not accept this username and password"))
+    radicale.set_password(f"a {punctuation}")
+    dora.sync_until("does not accept this username and password")
     assert dora.list_warnings() == EVERYWHERE
 
     dora.open("/start")
     tab.click(link("Check your calendars"))
-    tab.click(link(advice))
-    dora.submit_calendar(kind, get_form_values(kind, radicale, NEW_PASSWORD))
+    tab.click(link("enter the new link"))
+    tab.wait_for("//h2[.='Replace a calendar']")
+    encoded = "".join(quote(character, safe="") if character in "%@#/\\?" else character for character in punctuation)
+    dora.submit_calendar("feed", {"url": build_link(f"a {encoded}")})
 
     assert dora.list_warnings() == []
-    assert [item["busy_count"] for item in dora.call("GET", f"/users/{DORA}/calendars")["calendars"]] == [1]
+    assert dora.count_busy_times() == {"Calendar": 1}
+
+
+@pytest.fixture
+def account(dora, tab, radicale):
+    """She has chosen `work` and `team`, but not `sport`. A pushed calendar comes first in her list."""
+    add_calendar(radicale, "team", "10:30")
+    add_calendar(radicale, "sport", "13:00")
+    dora.call("PUT", f"/users/{DORA}/calendars/App", kind="busy", intervals=[])
+    dora.open(f"/week/{DORA}/calendars")
+    tab.click("//*[@id='add-caldav']/summary")
+    dora.submit_calendar("caldav", {"url": radicale.url, "username": USERNAME, "password": PASSWORD})
+    tab.click(link("Choose calendars"))
+    dora.toggle_and_save("sport")
+    assert dora.count_busy_times() == {"App": 0, "Calendar": 2}
+
+
+@pytest.mark.usefixtures("account")
+def test_new_password_mends_an_account_after_a_typo(dora, tab, radicale):
+    radicale.set_password(NEW_PASSWORD)
+    dora.sync_until("does not accept this username and password")
+    assert dora.list_warnings() == EVERYWHERE
+
+    dora.open("/start")
+    tab.click(link("Check your calendars"))
+    tab.fill(field("New password"), "new-secert")
+    tab.press_enter(field("New password"))
+    tab.wait_for(text("does not accept this username and password"))
+    assert "Your calendars are saved" not in tab.evaluate("document.body.innerText")
+    tab.click(link("Choose calendars"))
+    assert dora.list_choices() == {"sport": False, "team": True, "work": True}
+    assert tab.read(field("New password")) == ""
+
+    tab.fill(field("New password"), NEW_PASSWORD)
+    tab.press_enter(field("New password"))
+    tab.wait_for(UP_TO_DATE)
+    tab.wait_for(text("Your calendars are saved."))
+    assert dora.list_warnings() == []
+    assert dora.count_busy_times() == {"App": 0, "Calendar": 2}
+
+
+@pytest.mark.usefixtures("account")
+def test_deleted_calendars_are_reported_until_she_chooses_others(dora, tab, radicale):
+    radicale.delete_calendar("team")
+    dora.sync_until("team is missing.")
+    assert dora.list_warnings("A calendar of Dora is only partly synced.") == EVERYWHERE
+    dora.open("/start")
+    tab.click(link("Check your calendars"))
+    tab.click(link("deselect it or choose another"))
+    dora.toggle_and_save("team")
+    assert dora.list_warnings("A calendar of Dora") == []
+
+    radicale.delete_calendar("work")
+    add_calendar(radicale, "new", "15:00")
+    dora.sync_until("shows none of the chosen calendars.")
+    tab.click(link("deselect it or choose another"))
+    assert dora.list_choices() == {"new": False, "sport": False, "work missing": True}
+    dora.toggle_and_save("work", "new")
+
+    assert dora.list_warnings("A calendar of Dora") == []
+    [busy] = dora.call("GET", f"/users/{DORA}/busy")["busy"]
+    assert datetime.fromisoformat(busy["start"]) == at(DAY, "15:00")
 
 
 @pytest.mark.parametrize("tab", ["chromium"], indirect=True)

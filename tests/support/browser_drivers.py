@@ -13,7 +13,7 @@ from typing import Any, Protocol
 
 from playwright.sync_api import Error, Page
 from selenium.common import JavascriptException
-from selenium.webdriver import ActionChains, Remote
+from selenium.webdriver import ActionChains, Keys, Remote
 from selenium.webdriver.common.by import By
 from selenium.webdriver.remote.webelement import WebElement
 from selenium.webdriver.support import expected_conditions
@@ -55,6 +55,9 @@ class Visitor(Protocol):
 
     def fill(self, xpath: str, text: str) -> None:
         """Replace the text of a field."""
+
+    def press_enter(self, xpath: str) -> None:
+        """Press Enter in a field, and wait for the next page."""
 
     def read(self, xpath: str) -> str:
         """Return the value of a field."""
@@ -154,6 +157,11 @@ class SeleniumVisitor:
         self.wait_for(xpath).clear()
         self.wait_for(xpath).send_keys(text)
 
+    def press_enter(self, xpath: str) -> None:
+        self.browser.execute_script("document.isLeft = true")
+        self.wait_for(xpath).send_keys(Keys.ENTER)
+        self._wait_for_next_page(xpath)
+
     def read(self, xpath: str) -> str:
         return str(self.wait_for(xpath).get_property("value"))
 
@@ -202,6 +210,10 @@ class ChromiumVisitor:
 
     def fill(self, xpath: str, text: str) -> None:
         self.page.locator(xpath).first.fill(text)
+
+    def press_enter(self, xpath: str) -> None:
+        with self.page.expect_event("load"):
+            self.page.locator(xpath).first.press("Enter")
 
     def read(self, xpath: str) -> str:
         return self.page.locator(xpath).first.input_value()
