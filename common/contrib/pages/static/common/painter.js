@@ -16,13 +16,15 @@ function initPainter(root) {
   /** Returns the brush, or UNMARKED if the rectangle is already filled with it. */
   const getToggledState = (from, to, includeHidden) => (grid.isFilled(from, to, getBrush(), includeHidden) ? UNMARKED : getBrush());
 
-  // Strokes. A stroke sets the rectangle between its first and its current cell to one state.
+  // Strokes. A stroke sets the rectangle between its first and its current cell to one state. Other scripts can tell by
+  // [data-stroke] that one is in progress.
 
   let stroke = null;
 
   function beginStroke(from, state) {
     finishStroke();
     stroke = { from, state, previousStates: grid.states };
+    root.setAttribute("data-stroke", "");
     extendStroke(from);
   }
 
@@ -33,6 +35,7 @@ function initPainter(root) {
   function finishStroke() {
     if (stroke && JSON.stringify(stroke.previousStates) !== JSON.stringify(grid.states)) undoStack.push(stroke.previousStates);
     stroke = null;
+    root.removeAttribute("data-stroke");
     grid.writeCheckboxes();
     root.toggleAttribute("data-changed", JSON.stringify(grid.states) !== savedStates);
     undoButton.disabled = !undoStack.length;

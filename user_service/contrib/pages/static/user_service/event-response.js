@@ -1,6 +1,7 @@
 // Autosaves a participant's response without reloading the page: two seconds after the last change, or immediately when
 // the page is hidden. The Save button is only needed to submit a response without any marked hour.
 
+import { ALL_QUARTERS, getOfferedHours, loadNewGrid, resumeGrid, showHoursNotice } from "./event-hours.js";
 import { addTabName, getTabName, setAddress, setTabName } from "./event-tab.js";
 
 const DEBOUNCE_MILLISECONDS = 2_000;
@@ -9,7 +10,6 @@ const TIMEOUT_MILLISECONDS = 30_000;
 const IN_FLIGHT_MILLISECONDS = 10_000; // a reload this soon after a save may have reached the server first
 const MAX_KEEPALIVE_BYTES = 60_000; // browsers limit the size of requests that outlive their page
 const RETRYABLE_STATUSES = [429, 502, 503, 504];
-const ALL_QUARTERS = 15;
 const ALL_DAY_ROW = 24; // takes the place of the hour in a cell name
 
 const getCellName = (value) => value.split("/")[0];
@@ -33,9 +33,6 @@ const formatBaseline = (entries, cells) => entries
   .filter((value) => value && !value.endsWith("/0"))
   .join(" ");
 
-/** Returns a string that changes when the event offers other hours. */
-const getOfferedHours = (form) => [...form.querySelectorAll("[name=asked]")].map(({ value }) => value).sort().join();
-
 /** Shows in each cell of the grid how many other participants are available, according to the heat map. */
 export function showOthersCounts({ days }) {
   const form = document.getElementById("answer");
@@ -57,7 +54,7 @@ export function showOthersCounts({ days }) {
 
 /**
  * Enables autosave, and calls `afterSave` after every attempt. Returns a function that updates the form from a newer copy
- * of it, to show changes that were saved elsewhere.
+ * of it, to show changes that were saved elsewhere, and the poll's new days or hours.
  */
 export function enableAutosave(form, afterSave) {
   const { name: nameField, before: savedNameField } = form.elements;
@@ -70,6 +67,8 @@ export function enableAutosave(form, afterSave) {
   let changedAt = 0;
   let saveTimer = null;
   let pendingSave = null;
+  let isSaveUnconfirmed = false; // the server has neither accepted nor rejected the last submit
+  let formWithNewHours = null; // a newer copy of the form, whose grid is waiting to be loaded
 
   const getCheckboxes = () => [...painter.querySelectorAll("[name=free]")];
   const hasMarkedHours = () => Boolean(form.querySelector("[name=free]:checked"));
@@ -131,7 +130,10 @@ export function enableAutosave(form, afterSave) {
   function save() {
     if (pendingSave && !document.hidden) return scheduleSave();
     clearTimeout(saveTimer);
-    pendingSave = submit().finally(() => { pendingSave = null; });
+    pendingSave = submit().finally(() => {
+      pendingSave = null;
+      followHours();
+    });
   }
 
   async function submit() {
@@ -149,8 +151,9 @@ export function enableAutosave(form, afterSave) {
       keepalive: body.length < MAX_KEEPALIVE_BYTES,
       signal: AbortSignal.timeout?.(TIMEOUT_MILLISECONDS), // missing in iOS 15
     }).catch(() => null);
-    if (response?.status === 204) handleSaved(response, formData.get("name"), cells);
-    else if (!response || RETRYABLE_STATUSES.includes(response.status)) handleUnavailable(response);
+    isSaveUnconfirmed = !response || RETRYABLE_STATUSES.includes(response.status);
+    if (isSaveUnconfirmed) handleUnavailable(response);
+    else if (response.status === 204) handleSaved(response, formData.get("name"), cells);
     else handleRejected(await response.text());
     afterSave();
   }
@@ -226,6 +229,7 @@ export function enableAutosave(form, afterSave) {
   });
   // A manual submit waits for a pending autosave, which could otherwise arrive later and overwrite it.
   form.addEventListener("submit", (event) => {
+    isSaveUnconfirmed = true;
     scheduleSave(TIMEOUT_MILLISECONDS); // in case the page is still open by then
     showStatus("");
     if (!pendingSave || !form.requestSubmit) return;
@@ -252,8 +256,9 @@ export function enableAutosave(form, afterSave) {
   // Drafts. Unsaved changes are kept in sessionStorage. A draft belongs to one participant and one time zone.
 
   function getDraftKey(participant = savedNameField.value) {
+    const { timezone } = (formWithNewHours ?? form).elements; // that of an all-day poll changes with the poll's
     const kind = isAddingParticipant() ? "added" : "answer";
-    return `w2meet-${kind} ${location.pathname} ${form.elements.timezone.value} ${participant.toLowerCase()}`;
+    return `w2meet-${kind} ${location.pathname} ${timezone.value} ${participant.toLowerCase()}`;
   }
 
   function saveDraft(participant, submittedAt = null) {
@@ -282,19 +287,40 @@ export function enableAutosave(form, afterSave) {
   document.getElementById("paste")?.addEventListener("submit", () => saveDraft(nameField.value));
   try {
     restoreDraft();
+    resumeGrid(form);
   } catch (error) { // storage is blocked
     console.info(error);
   }
   // On a slow connection, the visitor may have marked hours before this script was loaded.
   if (getCheckboxes().some((checkbox) => checkbox.checked !== checkbox.defaultChecked)) handleChange();
 
+  /** Loads the grid with the poll's new hours, if there is one. During a stroke or a save, it waits for their end. */
+  function followHours() {
+    if (!formWithNewHours || pendingSave || painter.hasAttribute("data-stroke") || document.documentElement.hidden) return;
+    const keepInput = form.hasAttribute("data-unsaved") ? () => saveDraft(savedNameField.value) : null;
+    if (!isSaveUnconfirmed && loadNewGrid(form, formWithNewHours, keepInput)) {
+      clearTimeout(saveTimer);
+      form.removeAttribute("data-unsaved"); // the next page saves the marks that remain
+    } else {
+      showHoursNotice(gettext("The days or hours have changed. Reload the page to see them."));
+    }
+  }
+  painter.addEventListener("input", () => setTimeout(followHours)); // the grid also sends it just before a stroke
+
   return function updateForm(newForm, requestedAt) {
+    if (newForm && getOfferedHours(newForm) !== getOfferedHours(form)) {
+      formWithNewHours = newForm;
+      setTimeout(followHours); // after the caller has scrolled
+      return;
+    }
+    if (formWithNewHours) showHoursNotice("");
+    formWithNewHours = null;
+
     const isEditing = form.hasAttribute("data-unsaved") || document.activeElement === nameField;
     if (!newForm || pendingSave || requestedAt < changedAt || isEditing) return;
     const cells = parseBaseline(newForm);
     const isUnchanged = [...cells.keys(), ...baseline.keys()].every((cell) => cells.get(cell) === baseline.get(cell));
     if (!isUnchanged && !loadCells(cells)) return;
-    if (getOfferedHours(newForm) !== getOfferedHours(form)) location.reload();
     baseline = cells;
     nameField.value = newForm.elements.name.value;
     savedNameField.value = newForm.elements.before.value;

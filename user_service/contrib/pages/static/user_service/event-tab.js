@@ -34,13 +34,19 @@ export function addTabName(href, name = tabName) {
   return url;
 }
 
-/** Returns the document that this tab would get now, with further query parameters. Throws if the request fails. */
-export async function fetchPage(params = {}) {
+/** Returns the URL of this tab's page, with further query parameters. */
+export function getPageUrl(params = {}) {
   const url = addTabName(location);
+  url.hash = "";
   // In another tab of this browser, the time zone may have been switched.
   url.searchParams.delete("clock");
   for (const [name, value] of Object.entries({ timezone: dataset.timezone, ...params })) url.searchParams.set(name, value);
-  const response = await fetch(url);
+  return url;
+}
+
+/** Returns the document that this tab would get now. Throws if the request fails. */
+export async function fetchPage(params) {
+  const response = await fetch(getPageUrl(params));
   if (!response.ok) throw new Error(`${response.status}`);
   return new DOMParser().parseFromString(await response.text(), "text/html");
 }

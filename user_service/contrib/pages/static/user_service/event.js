@@ -7,6 +7,7 @@ import { claimTab, fetchPage, getTabName, setTabName } from "./event-tab.js";
 import "../common/elements.js";
 import "./event-best.js";
 import "./event-heatmap.js";
+import "./event-hours.js";
 import "./event-table.js";
 
 const POLL_MILLISECONDS = 20_000;
