@@ -115,10 +115,11 @@ def find_links(page: Path) -> list[tuple[str, str]]:
 
 
 def find_anchors(page: Path) -> set[str]:
-    """Return the anchors that the headings of a page have on GitHub."""
+    """Return the anchors that a page has on GitHub: those of its headings, and those of `<a id="...">`."""
     text = re.sub(r"^```.*?^```$", "", page.read_text(), flags=re.MULTILINE | re.DOTALL)
     titles = re.findall(r"^#+ (.*)$", text, re.MULTILINE)
-    return {re.sub(r"[^\w\- ]", "", title.lower()).replace(" ", "-") for title in titles}
+    heading_anchors = {re.sub(r"[^\w\- ]", "", title.lower()).replace(" ", "-") for title in titles}
+    return heading_anchors | set(re.findall(r'<a id="([^"]+)">', text))
 
 
 def crawl_manual(*service_urls: str) -> dict[str, str]:

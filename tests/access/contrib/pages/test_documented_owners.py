@@ -1,4 +1,4 @@
-"""The cases of "Whose response it is" in the manual: who owns a response, what is checked, and what is reserved."""
+"""The cases of "Who owns a poll response" in the manual: the owner, what is checked, and what is reserved."""
 
 import pytest
 
