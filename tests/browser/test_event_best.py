@@ -169,18 +169,6 @@ def test_list_has_the_dates_that_the_browser_restores_after_back(open_page: Open
 
 
 @pytest.mark.extended
-def test_script_lists_times_in_a_page_without_the_duration(open_page: OpenPage, lesson: Event) -> None:
-    """During a rolling upgrade, a page of 1.14 can get this release's script."""
-    page = open_page(lesson.organizer_link, timezone_id=TIMEZONE)
-    page.locator("#group").evaluate("group => delete group.dataset.duration")
-
-    page.get_by_label("Starting on").fill("2030-05-01")
-    page.get_by_label("Until").fill("2030-07-31")
-
-    expect(page.locator("#best")).to_contain_text("From Tue 7 May")
-
-
-@pytest.mark.extended
 def test_list_explains_why_a_user_is_absent_after_a_year(open_page: OpenPage, system: System, bob: str) -> None:
     notice = "A stored week answers only for the next 12 months"
     event = Event(system, dates=None, weekdays=["monday"])

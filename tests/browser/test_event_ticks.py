@@ -13,7 +13,6 @@ from tests.support.access import auth_headers
 from tests.support.browser import SWITCH_TAB, TIMEZONE
 from tests.support.browser_drivers import button, field, link, text
 from tests.support.event_page import DAY, Event, at
-from tests.support.releases import PREVIOUS_RELEASE, OldService, unpack_release
 from tests.support.servers import ROOT, Service, eventually, free_port
 
 pytestmark = pytest.mark.extended
@@ -192,17 +191,3 @@ def test_days_of_a_closed_poll_follow_the_event(system, tab):
     tick(tab, reloads=True)
 
     assert re.findall(f"{DAY:%a}|{next_day:%a}", tab.evaluate(HEADER_TEXT)) == [f"{next_day:%a}"]
-
-
-def test_heading_and_facts_stay_if_the_previous_release_serves_a_tick(system, tab, tmp_path):
-    poll, port = Event(system, place="Room 1"), free_port()
-    env = {"REDIS_URL": system.redis_url, "WEB_CONCURRENCY": "1"}
-    with Service("user-service", port, **env) as service:
-        tab.open(poll.link.replace(system.users, service.url))
-        before = tab.evaluate(HEADER_TEXT)
-    with OldService(unpack_release(PREVIOUS_RELEASE, tmp_path), "user-service", port, **env):
-        poll.respond("Ben", "09:00", "10:00")
-        tick(tab, reloads=True)
-
-    assert "Room 1" in before
-    assert tab.evaluate(HEADER_TEXT) == before

@@ -87,10 +87,7 @@ def _get_active_credentials(request: HttpRequest) -> Credentials:
 
 def get_sent_tab_name(request: HttpRequest) -> str | None:
     """Return the parameter `as`, which event-tab.js adds to the links and forms of a poll."""
-    name = request.POST.get("as", request.GET.get("as"))
-    if name and name == request.GET.get("person"):  # scripts up to release 1.13 send the edited participant
-        return None
-    return name
+    return request.POST.get("as", request.GET.get("as"))
 
 
 def get_tab_name(aggregate: EventAggregate, credentials: Credentials) -> str | None:

@@ -66,7 +66,7 @@ def test_tab_uses_the_key_of_the_participant_whom_it_shows(poll: str) -> None:
         ("", "", organizer_key, organizer_key),
         ("", "", STRANGER, None),
         ("?person=Dan", "", organizer_key, organizer_key),
-        ("?person=Dan", "Dan", DAN, CLEO),
+        ("?person=Dan", "Dan", DAN, DAN),
     ):
         request = RequestFactory().get(f"/{query or '?'}&as={name}")
         request.COOKIES = dict(zip(KEY_COOKIES, (CLEO, other_key), strict=True))

@@ -77,9 +77,7 @@ def test_form_of_release_1_11_saves_the_same_hours(create_event: Any) -> None:
 
     starts = [(interval["date"], interval["start"]) for interval in get_stored(event)["intervals"]]
     assert starts == [("2030-01-07", "23:00"), ("2030-01-08", "09:00")]
-    page = guest.get(path)
-    assert read_form(page)["asked"] == [form["asked"]]  # otherwise the open page reloads
-    assert 'data-first-hour="0"' in page.text  # its script cannot lay out the heat map without it
+    assert read_form(guest.get(path))["asked"] == [form["asked"]]
 
 
 def test_day_of_the_poll_counts_as_seen_with_its_last_column(create_event: Any) -> None:

@@ -37,9 +37,8 @@ export async function loadSuggestions(baseUrl, groupData, formatters) {
       const text = gettext("A stored week answers only for the next 12 months. After that, people who use one count as absent. Choose earlier dates.");
       notices.push(createElement("p", { className: "notice unsure" }, text));
     }
-    // A meeting that starts on the last date is booked, even if it ends after midnight. A page of 1.14 has no duration.
-    const { duration, isAboutDays: isAllDay } = groupData;
-    const overrun = duration && !isAllDay ? Math.min((duration - 1) * MINUTE_MILLISECONDS, spareTime) : 0;
+    // A meeting that starts on the last date is booked, even if it ends after midnight.
+    const overrun = groupData.isAboutDays ? 0 : Math.min((groupData.duration - 1) * MINUTE_MILLISECONDS, spareTime);
     url.searchParams.set("start", new Date(start).toISOString());
     url.searchParams.set("end", new Date(end + overrun).toISOString());
     if (repeat.value) url.searchParams.set("repeat", repeat.value);

@@ -71,8 +71,7 @@ async function refresh() {
 
   const getNewSection = (old) => newPage.getElementById(old.id) ?? old.cloneNode();
   const hasNews = (old) => isOutdated(old) || getNotice(old) !== getNotice(getNewSection(old));
-  const isNotServed = ({ id }) => ["heading", "facts"].includes(id) && !newPage.getElementById(id); // by release 1.22
-  const sections = getLiveSections().filter((old) => hasNews(old) && !isInUse(old) && !isNotServed(old)).map(getNewSection);
+  const sections = getLiveSections().filter((old) => hasNews(old) && !isInUse(old)).map(getNewSection);
   const getGridTop = () => document.querySelector("[data-painter]")?.getBoundingClientRect().top ?? 0;
   const previousGridTop = getGridTop();
   for (const section of sections) {

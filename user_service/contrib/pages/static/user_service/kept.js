@@ -82,7 +82,7 @@ function restoreDraft() {
   } else if (draft.isUnsaved || location.hash === "#kept") {
     restoreForm(draft.text);
     versionField.value = draft.version; // if the week has changed elsewhere, Save then shows both versions
-    shownSharingField.value = draft.shownSharing ?? serializeSharing(); // drafts up to release 1.20 lack it
+    shownSharingField.value = draft.shownSharing;
     draftNotice.hidden = false;
     draftNotice.focus();
   }
