@@ -69,6 +69,11 @@ class CalendarRow:
     needs_holiday_link: bool
 
     @property
+    def advises_choosing(self) -> bool:
+        """Whether another selection can help. A refusal has to be mended first."""
+        return bool(self.calendar.missing and self.choose_url) and self.calendar.state != CalendarState.REFUSED
+
+    @property
     def status_class(self) -> str:
         if self.has_error:
             return "notice bad"
