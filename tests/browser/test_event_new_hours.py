@@ -28,6 +28,8 @@ DELAY_SAVES = """void ((send) => {
     return send(url, options);
   };
 })(window.fetch)"""
+# Drivers accept that dialog by themselves. The name of a window outlasts its page.
+RECORD_PROMPT = "addEventListener('beforeunload', (event) => { if (event.defaultPrevented) window.name = 'asked'; })"
 POINTER = """void document.querySelector("[data-painter] td[tabindex]").dispatchEvent(
   new PointerEvent("{}", {{ bubbles: true, isPrimary: true, pointerType: "mouse" }}))"""
 
@@ -50,9 +52,11 @@ def tick(tab):
 
 
 def wait_for_new_grid(tab, script=SWITCH_TAB):
+    tab.evaluate(RECORD_PROMPT)
     tab.evaluate(f"void (document.querySelector('[data-painter]').dataset.old = '', {script})")
     tab.wait_for("//*[@data-painter][not(@data-old)]//td[@tabindex]")
     eventually(lambda: tab.evaluate("document.readyState") == "complete", "the page's scripts")
+    assert tab.evaluate("window.name") == "", "the browser has asked whether to leave the page"
 
 
 def list_marks(tab):

@@ -48,6 +48,7 @@ export function loadNewGrid(form, newForm, saveDraft) {
     if (saveDraft || hasDroppedMarks(getMarks(form), getMarks(newForm))) return false;
     url.searchParams.delete("timezone"); // without the note, it would stay in the address bar
   }
+  form.removeAttribute("data-unsaved"); // or leaving would warn, and autosave the marks that are dropped
   replacePage(() => location.replace(url)); // a reload could repeat a POST
   return true;
 }

@@ -298,12 +298,8 @@ export function enableAutosave(form, afterSave) {
   function followHours() {
     if (!formWithNewHours || pendingSave || painter.hasAttribute("data-stroke") || document.documentElement.hidden) return;
     const keepInput = form.hasAttribute("data-unsaved") ? () => saveDraft(savedNameField.value) : null;
-    if (!isSaveUnconfirmed && loadNewGrid(form, formWithNewHours, keepInput)) {
-      clearTimeout(saveTimer);
-      form.removeAttribute("data-unsaved"); // the next page saves the marks that remain
-    } else {
-      showHoursNotice(gettext("The days or hours have changed. Reload the page to see them."));
-    }
+    if (!isSaveUnconfirmed && loadNewGrid(form, formWithNewHours, keepInput)) clearTimeout(saveTimer);
+    else showHoursNotice(gettext("The days or hours have changed. Reload the page to see them."));
   }
   painter.addEventListener("input", () => setTimeout(followHours)); // the grid also sends it just before a stroke
 
