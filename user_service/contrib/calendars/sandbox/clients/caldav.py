@@ -51,6 +51,8 @@ READ_TIMEOUT_SECONDS = 10.0
 CALDAV_TIMEOUT_SECONDS = 2 * READ_TIMEOUT_SECONDS
 # After this time, no request is sent. The margin is for returning the calendars fetched so far before the time limit.
 DEADLINE_SECONDS = CALDAV_TIMEOUT_SECONDS - 4
+# An RDATE query that takes longer is repeated after the events of all calendars have been fetched.
+QUICK_QUERY_SECONDS = 2.0
 RECENT_CHANGE_SECONDS = 60
 
 # The calendars of an account by URL: the name of each, and whether it is selected.
@@ -184,7 +186,6 @@ class _AccountDownloader:
         self._days = days
         self._previous_versions = previous.versions if previous else {}
         self._first_url = previous.resume_url if previous else ""
-        self._has_unanswered_query = False
         self.expands_recurrences = previous.expands_recurrences if previous else False
         self.resume_url = ""
         self.versions: dict[str, str] = {}
@@ -195,18 +196,16 @@ class _AccountDownloader:
         # Start with the calendar for which the previous sync ran out of time.
         urls = list(calendars)
         offset = urls.index(self._first_url) if self._first_url in calendars else 0
-        postponed_urls = []
+        postponed_urls: list[str] = []
         for index, url in enumerate(urls[offset:] + urls[:offset]):
             version = self.versions[url] = _compute_version(calendars[url], self._days)
             if version and version == self._previous_versions.get(url):
                 continue
             try:
                 self.events[url] = self._fetch_calendar(url, calendars[url], is_first=index == 0)
-                # Even a server that expands RRULEs may miss RDATEs. If such queries hang, other calendars come first.
-                if self._has_unanswered_query:
+                # Even a server that expands RRULEs may miss RDATEs. If that query is slow, other calendars come first.
+                if postponed_urls or not self._try_quick_rdate_query(url):
                     postponed_urls.append(url)
-                else:
-                    self._add_missed_series(url, self.events[url], "RDATE")
             except SyncError as exc:
                 self.errors[url] = exc
                 del self.versions[url]
@@ -227,6 +226,15 @@ class _AccountDownloader:
                 raise RetryableSyncError(f"{parse_url(url).host} does not answer in time.")
         return events
 
+    def _try_quick_rdate_query(self, url: str) -> bool:
+        """Complete a calendar before the next one starts, so that an account that runs out of time makes progress."""
+        try:
+            with self._fetcher.limit_time(QUICK_QUERY_SECONDS):
+                self.events[url].update(fetch_missed_series(self._fetcher, url, self.events[url], "RDATE"))
+        except RetryableSyncError:
+            return False
+        return True
+
     def _add_missed_series(self, url: str, events: dict[str, bytes], rule_property: str) -> None:
         """Add to `events`, which count even if this fails. After a temporary failure, the next sync tries again."""
         try:
@@ -238,7 +246,6 @@ class _AccountDownloader:
                 self.versions[url] = ""
             if isinstance(exc, NoResponse):  # a server that rejects the query may always do so, which nobody can mend
                 self.errors[url] = exc
-                self._has_unanswered_query = True
 
 
 def _get_display_name(url: str, properties: Properties) -> str:

@@ -380,8 +380,7 @@ def fetch_in_process(url, state):
 
 
 def test_hanging_rdate_queries_leave_time_for_the_events_of_all_calendars(hostile, monkeypatch):
-    monkeypatch.setattr(caldav, "READ_TIMEOUT_SECONDS", 2)
-    monkeypatch.setattr(caldav, "DEADLINE_SECONDS", 3.2)
+    monkeypatch.setattr(caldav, "DEADLINE_SECONDS", caldav.QUICK_QUERY_SECONDS + 2)
     hostile.routes["PROPFIND /dav/"] = multistatus(*(collection(f"/dav/{name}/") for name in "abc"))
     hanging = respond_by_body(hostile, RDATE=hostile.hang, time_range=respond_with_events(SERIES))
     hostile.routes |= {f"REPORT /dav/{name}/": hanging for name in "abc"}
@@ -389,7 +388,7 @@ def test_hanging_rdate_queries_leave_time_for_the_events_of_all_calendars(hostil
     first = fetch_in_process(hostile.url, {})
 
     assert [url[-2] for url in first["event_counts"]] == ["a", "b", "c"]
-    assert [url[-2] for url in first["errors"]] == ["a", "b", "c"], "the query of the last one is skipped"
+    assert [url[-2] for url in first["errors"]] == ["a", "b", "c"], "the last two queries are skipped"
     hostile.routes |= {f"REPORT /dav/{name}/": respond_with_events(SERIES) for name in "abc"}
     second = fetch_in_process(hostile.url, first["state"])
     assert (len(second["event_counts"]), second["errors"]) == (3, {})
