@@ -42,6 +42,7 @@ from user_service.contrib.calendars.models import (
 from user_service.contrib.calendars.sandbox import files
 from user_service.contrib.calendars.sandbox.clients import caldav, feed, http, oauth, oauth_busy_times
 from user_service.contrib.calendars.sandbox.exceptions import (
+    NOT_LISTED,
     SELECTION_GONE,
     SIZE_REMEDY,
     CalendarParseError,
@@ -184,8 +185,7 @@ def sync_caldav(calendar: Calendar, user: User, start: int, end: int) -> Calenda
     account, event_files = _fetch_caldav_account(calendar, credentials, previous_state, user, start, end)
     last_known_names = _get_last_known_names(calendar, previous_state, user)
     unlisted = caldav.find_unlisted(credentials.get("calendars", []), account["names"], last_known_names)
-    unlisted_reason = f"{calendar.host} does not list this calendar."
-    missing = tuple(MissingCalendar(name, unlisted_reason) for name, _ in unlisted.values())
+    missing = tuple(MissingCalendar(name, NOT_LISTED.format(server=calendar.host)) for name, _ in unlisted.values())
     names = {url: name for url, (name, is_selected) in account["names"].items() if is_selected}
     errors = _deserialize_errors(account["errors"])
     failed_urls = errors.keys() - account["event_counts"].keys()  # the others have arrived in part

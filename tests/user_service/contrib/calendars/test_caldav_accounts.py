@@ -112,7 +112,7 @@ def test_unlisted_calendar_can_be_told_from_a_namesake_and_deselected(client, se
 def test_new_calendar_can_be_chosen_when_all_chosen_ones_are_gone(client, server):
     for name in ("own", "team", "sport"):
         server.delete_calendar(name)
-    assert sync_again(client)["reason"] == "127.0.0.1 shows none of the chosen calendars."
+    assert [item["name"] for item in sync_again(client)["missing"]] == ["The own", "The team"]
     server.create("new")
 
     work = sync_again(client)
@@ -122,8 +122,7 @@ def test_new_calendar_can_be_chosen_when_all_chosen_ones_are_gone(client, server
         ["The own", "The team"],
         busy_in("own", "team"),
     )
-    page = Client().get(PAGE).text
-    assert (CHOOSE_ADVICE in page, "enter the account again" in page) == (True, False)
+    assert CHOOSE_ADVICE in Client().get(PAGE).text
     assert list_choices() == [("The new", False), ("The own missing", True), ("The team missing", True)]
 
     choose(server, "new")
@@ -138,6 +137,17 @@ def test_calendars_can_be_chosen_if_the_first_sync_finds_none_of_the_selection(c
 
     assert CHOOSE_ADVICE in Client().get(PAGE).text
     assert list_choices() == [("The own", False), ("The sport", False), ("The team", False), ("typo missing", True)]
+
+
+def test_advice_to_choose_gives_way_while_the_server_is_unreachable(client, server):
+    server.delete_calendar("team")
+    sync_again(client)
+    server.stop()
+
+    assert sync_again(client)["state"] == "failing"
+
+    page = Client().get(PAGE).text
+    assert (CHOOSE_ADVICE in page, "enter the account again" in page) == (False, True)
 
 
 def test_other_spelling_of_a_selected_url_is_not_missing(client, server):

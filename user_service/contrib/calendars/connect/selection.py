@@ -23,7 +23,7 @@ from user_service.contrib.calendars.models import (
 )
 from user_service.contrib.calendars.sandbox.clients import caldav, http, oauth
 from user_service.contrib.calendars.sandbox.clients.webdav import normalize_path
-from user_service.contrib.calendars.sandbox.exceptions import SELECTION_GONE, SyncError
+from user_service.contrib.calendars.sandbox.exceptions import NOT_LISTED, SELECTION_GONE, SyncError
 from user_service.models import User
 
 LIST_TIMEOUT_SECONDS = 10.0
@@ -72,12 +72,13 @@ def _get_caldav_choices(calendar: Calendar, user: User) -> list[CalendarChoice]:
         raise CalendarListUnavailable("Its calendars can be chosen after the next successful sync.")
     selected_paths = {normalize_path(url) for url in decrypt_credentials(calendar, user).get("calendars", [])}
     synced_urls = caldav.get_synced_urls(sync_state.caldav_state or {})
+    unlisted_names = {item.name for item in calendar.missing if item.reason == NOT_LISTED.format(server=calendar.host)}
     choices = [
         CalendarChoice(
             url,
             name,
             is_selected=normalize_path(url) in selected_paths if selected_paths else was_selected,
-            is_missing=was_selected and url not in synced_urls,
+            is_missing=was_selected and url not in synced_urls and name in unlisted_names,
         )
         for url, (name, was_selected) in decrypt(sync_state.encrypted_names, calendar, user).items()
     ]

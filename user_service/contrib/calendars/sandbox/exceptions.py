@@ -73,6 +73,7 @@ _ERROR_CLASSES: dict[str, type[SyncError]] = {
 RECONNECT = "Connect it again."
 # The remedy for a file or feed that is too large. Adding an account helps because only the sync window is fetched.
 SIZE_REMEDY = "Add it by CalDAV or as a Google or Microsoft account, or export a shorter period."
+NOT_LISTED = "{server} does not list this calendar."
 NO_GOOGLE_HOLIDAYS = "Google reports no busy times for holidays. Deselect this calendar, and add the holidays by link."
 # `Calendar.has_reason` recognizes these in stored calendars.
 PASSWORD_REJECTED = "{server} does not accept this username and password."  # noqa: S105

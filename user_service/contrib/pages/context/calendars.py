@@ -21,7 +21,7 @@ from user_service.contrib.calendars.models import (
     TentativePolicy,
 )
 from user_service.contrib.calendars.sandbox.clients.oauth import PROVIDER_NAMES
-from user_service.contrib.calendars.sandbox.exceptions import NO_GOOGLE_HOLIDAYS, PASSWORD_REJECTED
+from user_service.contrib.calendars.sandbox.exceptions import NO_GOOGLE_HOLIDAYS, PASSWORD_REJECTED, SELECTION_GONE
 from user_service.contrib.calendars.services import get_calendars_with_errors
 from user_service.contrib.pages.forms.calendars import PasswordForm
 from user_service.contrib.pages.paths import calendars_path
@@ -70,8 +70,9 @@ class CalendarRow:
 
     @property
     def advises_choosing(self) -> bool:
-        """Whether another selection can help. A refusal has to be mended first."""
-        return bool(self.calendar.missing and self.choose_url) and self.calendar.state != CalendarState.REFUSED
+        """Whether another selection can help. It cannot while the account fails for another reason."""
+        has_other_error = self.has_error and not self.calendar.has_reason(SELECTION_GONE)
+        return bool(self.calendar.missing and self.choose_url) and not has_other_error
 
     @property
     def status_class(self) -> str:

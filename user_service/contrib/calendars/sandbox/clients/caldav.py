@@ -138,7 +138,7 @@ def fetch_account(
     the events of all changed calendars, in the order of `event_counts`. An unchanged account takes one request.
 
     Raises:
-        SyncError: Discovery failed, or found no calendar to sync or to select.
+        SyncError: Discovery failed, or the user has neither a selection nor calendars.
     """
     url, _ = normalize_url(url)
     too_large_message = f"It is larger than {MAX_ACCOUNT_BYTES >> 20} MiB. Choose other calendars."
@@ -284,7 +284,7 @@ def find_calendars(
 ) -> tuple[Location, dict[str, RemoteCalendar]]:
     """Return the first location that has a selected calendar, and all its calendars by URL. Raise SyncError.
 
-    If all `selected_paths` are gone, return the first location with other calendars, so that the user can select these.
+    If all `selected_paths` are gone, return the location with the most calendars, so that the user can select others.
     """
     synced_urls = previous.versions if previous else ()
     alternatives = []
@@ -292,10 +292,9 @@ def find_calendars(
         calendars = list_calendars(fetcher, location, synced_urls, selected_paths)
         if any(calendar.is_selected for calendar in calendars.values()):
             return location, calendars
-        if calendars and selected_paths:
-            alternatives.append((location, calendars))
-    if alternatives:
-        return alternatives[0]
+        alternatives.append((location, calendars))
+    if selected_paths and alternatives:
+        return max(alternatives, key=lambda alternative: len(alternative[1]))
     # Retryable, because a failing server may temporarily list no calendars.
     host = parse_url(url).host
     if selected_paths:
