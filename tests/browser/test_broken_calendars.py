@@ -210,6 +210,18 @@ def test_deleted_calendars_are_reported_until_she_chooses_others(dora, tab, radi
 
 
 @pytest.mark.parametrize("tab", ["chromium"], indirect=True)
+@pytest.mark.usefixtures("account")
+def test_refusal_of_a_new_password_is_in_view_on_a_phone(tab):
+    tab.page.set_viewport_size({"width": 390, "height": 400})
+    tab.click("//summary[.='Change password']")
+    tab.fill(field("New password"), "typo")
+
+    tab.press_enter(field("New password"))
+
+    expect(tab.page.get_by_text("does not accept this username and password")).to_be_in_viewport(ratio=1)
+
+
+@pytest.mark.parametrize("tab", ["chromium"], indirect=True)
 def test_guest_of_a_poll_on_weekdays_is_told_without_a_name(dora, open_page):
     hours = {"weekdays": [f"{DAY:%A}".lower()], "start": "09:00", "end": "12:00"}
     poll_id = dora.call("POST", "/events", title="Choir", timezone="UTC", **hours)["id"]

@@ -16,7 +16,10 @@ async function showSyncResults() {
     for (const row of page.querySelectorAll("[data-calendar]:not([data-syncing])")) {
       const oldRow = syncingRows.find(({ dataset }) => dataset.calendar === row.dataset.calendar);
       const isInUse = oldRow?.matches(":focus-within, :has([open], fieldset)");
-      if (!isInUse) oldRow?.replaceWith(row);
+      if (!oldRow || isInUse) continue;
+      oldRow.replaceWith(row);
+      const isTyping = document.activeElement.matches("input");
+      if (!isTyping && row.querySelector(".bad")) row.scrollIntoView(); // a save has scrolled to the top
     }
   }
 }
