@@ -121,6 +121,18 @@ def test_marks_without_a_name_stay_on_the_hours_that_remain(tab, poll, changes, 
     assert get_notice(tab) == CHECK_MARKS
 
 
+def test_brush_and_notice_outlast_a_second_change(tab, poll):
+    tab.click("//label[normalize-space()='If needed']")
+    tab.click(hour("9 AM"))
+    for start, end in (("10:00", "17:00"), ("10:00", "18:00")):
+        poll.call("PATCH", start=start, end=end)
+        wait_for_new_grid(tab)
+
+    tab.click(hour("10 AM"))
+
+    assert (list_marks(tab), get_notice(tab)) == ([f"{DAY}.10/0/15"], CHECK_MARKS)
+
+
 def test_marks_in_the_time_zone_of_the_poll_keep_their_time(system, tab):
     poll = Event(system, timezone="UTC")
     tab.open(poll.link)

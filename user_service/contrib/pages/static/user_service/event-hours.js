@@ -5,6 +5,7 @@ import { getPageUrl, setAddress } from "./event-tab.js";
 
 export const ALL_QUARTERS = 15;
 const storageKey = `w2meet-grid ${location.pathname}`;
+let hasReportedDroppedMarks = false;
 
 /** Returns a string that changes when the event offers other hours. */
 export function getOfferedHours(form) {
@@ -30,6 +31,15 @@ export function showHoursNotice(text) {
   notice.scrollIntoView({ block: "nearest" });
 }
 
+/** Returns what a visitor would miss after a reload that she has not asked for. */
+const getPlace = (form) => ({
+  address: location.href,
+  top: scrollY,
+  brush: form.querySelector("[name=painter-brush]:checked").value,
+  isTyping: document.activeElement === form.elements.name,
+  hasNotice: hasReportedDroppedMarks,
+});
+
 function saveNote(form, place = null) {
   sessionStorage.setItem(storageKey, JSON.stringify({ hours: getOfferedHours(form), marks: getMarks(form), place }));
 }
@@ -41,7 +51,7 @@ function saveNote(form, place = null) {
 export function loadNewGrid(form, newForm, saveDraft) {
   const url = getPageUrl(); // it keeps the time zone of the marks
   try {
-    saveNote(form, { address: location.href, top: scrollY, isTyping: document.activeElement === form.elements.name });
+    saveNote(form, getPlace(form));
     saveDraft?.();
   } catch (error) { // storage is blocked or full
     console.info(error);
@@ -60,11 +70,11 @@ export function resumeGrid(form) {
   if (place) {
     setAddress(place.address);
     scrollTo(0, place.top);
+    form.querySelector(`[name=painter-brush][value=${place.brush}]`).checked = true;
     if (place.isTyping) form.elements.name.focus(); // or half a name would be autosaved
   }
-  if (hours !== getOfferedHours(form) && hasDroppedMarks(marks, getMarks(form))) {
-    showHoursNotice(gettext("The days or hours have changed. Check your marks."));
-  }
+  hasReportedDroppedMarks = place?.hasNotice || (hours !== getOfferedHours(form) && hasDroppedMarks(marks, getMarks(form)));
+  if (hasReportedDroppedMarks) showHoursNotice(gettext("The days or hours have changed. Check your marks."));
   // Save, or a reload by the visitor, can bring the new grid before this page has heard of it.
   addEventListener("pagehide", () => { if (!sessionStorage.getItem(storageKey)) saveNote(form); });
   addEventListener("pageshow", () => sessionStorage.removeItem(storageKey)); // for the back/forward cache
