@@ -121,6 +121,16 @@ def test_marks_without_a_name_stay_on_the_hours_that_remain(tab, poll, changes, 
     assert get_notice(tab) == CHECK_MARKS
 
 
+def test_draft_survives_a_return_to_the_tab_while_the_new_grid_is_loading(tab, poll):
+    tab.fill(NAME, "Dora")
+    tab.evaluate(f"addEventListener('beforeunload', () => {SWITCH_TAB})")
+    poll.call("PATCH", end="19:00")
+
+    wait_for_new_grid(tab)
+
+    assert tab.read(NAME) == "Dora"
+
+
 def test_brush_and_notice_outlast_a_second_change(tab, poll):
     tab.click("//label[normalize-space()='If needed']")
     tab.click(hour("9 AM"))

@@ -220,6 +220,7 @@ export function enableAutosave(form, afterSave) {
   nameField.addEventListener("input", () => { nameTakenNotice.hidden = true; });
   nameField.addEventListener("blur", () => { if (form.hasAttribute("data-unsaved")) handleChange(); });
   document.addEventListener("visibilitychange", () => {
+    if (!document.hidden && document.documentElement.hidden) return; // it is being replaced by a page that needs the draft
     if (!document.hidden) return sessionStorage.removeItem(getDraftKey());
     const hadUnsavableChanges = form.dataset.unsaved === ""; // it is "soon" if an autosave is about to save them
     const canSave = form.hasAttribute("data-unsaved") && scheduleSave();
