@@ -51,7 +51,7 @@ READ_TIMEOUT_SECONDS = 10.0
 CALDAV_TIMEOUT_SECONDS = 2 * READ_TIMEOUT_SECONDS
 # After this time, no request is sent. The margin is for returning the calendars fetched so far before the time limit.
 DEADLINE_SECONDS = CALDAV_TIMEOUT_SECONDS - 4
-# An RDATE query that takes longer is repeated after the events of all calendars have been fetched.
+# A slower RDATE query is repeated once all calendars have their events. A slow server gets more time.
 QUICK_QUERY_SECONDS = 2.0
 RECENT_CHANGE_SECONDS = 60
 
@@ -201,10 +201,11 @@ class _AccountDownloader:
             version = self.versions[url] = _compute_version(calendars[url], self._days)
             if version and version == self._previous_versions.get(url):
                 continue
+            started_at = time.monotonic()
             try:
                 self.events[url] = self._fetch_calendar(url, calendars[url], is_first=index == 0)
                 # Even a server that expands RRULEs may miss RDATEs. If that query is slow, other calendars come first.
-                if postponed_urls or not self._try_quick_rdate_query(url):
+                if postponed_urls or not self._try_quick_rdate_query(url, time.monotonic() - started_at):
                     postponed_urls.append(url)
             except SyncError as exc:
                 self.errors[url] = exc
@@ -226,10 +227,13 @@ class _AccountDownloader:
                 raise RetryableSyncError(f"{parse_url(url).host} does not answer in time.")
         return events
 
-    def _try_quick_rdate_query(self, url: str) -> bool:
-        """Complete a calendar before the next one starts, so that an account that runs out of time makes progress."""
+    def _try_quick_rdate_query(self, url: str, events_seconds: float) -> bool:
+        """Complete a calendar before the next one starts, so that an account that runs out of time makes progress.
+
+        `events_seconds` is how long its events have taken. Return whether the query has succeeded.
+        """
         try:
-            with self._fetcher.limit_time(QUICK_QUERY_SECONDS):
+            with self._fetcher.limit_time(max(QUICK_QUERY_SECONDS, 2 * events_seconds)):
                 self.events[url].update(fetch_missed_series(self._fetcher, url, self.events[url], "RDATE"))
         except RetryableSyncError:
             return False

@@ -394,6 +394,25 @@ def test_hanging_rdate_queries_leave_time_for_the_events_of_all_calendars(hostil
     assert (len(second["event_counts"]), second["errors"]) == (3, {})
 
 
+def test_account_on_a_server_that_is_always_slow_is_complete_after_several_syncs(hostile, monkeypatch):
+    monkeypatch.setattr(caldav, "QUICK_QUERY_SECONDS", 0.1)
+    monkeypatch.setattr(caldav, "DEADLINE_SECONDS", 1.5)
+
+    def respond_slowly(connection):
+        hostile.over.wait(0.4)
+        respond_with_events(SERIES)(connection)
+
+    hostile.routes["PROPFIND /dav/"] = multistatus(*(collection(f"/dav/{name}/") for name in "abc"))
+    hostile.routes |= {f"REPORT /dav/{name}/": respond_slowly for name in "abc"}
+    result = fetch_in_process(hostile.url, {})
+    assert result["errors"]
+
+    for _ in range(5):
+        result = fetch_in_process(hostile.url, result["state"])
+
+    assert (result["errors"], result["event_counts"]) == ({}, {})
+
+
 @pytest.mark.parametrize("failure", [close_connection, respond_with(b"", "503 Oops")], ids=["drop", "outage"])
 def test_calendar_is_fetched_again_after_its_rrule_query_has_failed(hostile, failure):
     events = respond_with_events("BEGIN:VCALENDAR")
