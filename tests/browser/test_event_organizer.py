@@ -379,6 +379,9 @@ def test_weekly_series_can_start_after_midnight(open_page: OpenPage, system: Sys
         requests.put(f"{system.users}/users/{night}/overrides/{day}", json={"intervals": []}, timeout=30)
     assert requests.put(f"{event.api}/people/Owl", json={"email": night}, timeout=30).ok
     page = open_page(event.organizer_link, timezone_id=TIMEZONE)
+    # On a Sunday, the search would start in the middle of that night, and list the rest of it separately.
+    page.get_by_label("Starting on").fill(str(monday + timedelta(days=1)))
+    expect(page.locator("#best li").first).to_contain_text(f"From Sun {monday + timedelta(days=6):%-d %b}")
     expect(page.locator("#best b")).to_have_text(["Sundays, between 20:00 and Monday, 02:00"])
     choose_start(page, "Mon .+, 00:30")
 
