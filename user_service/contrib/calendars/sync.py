@@ -201,13 +201,12 @@ def sync_caldav(calendar: Calendar, user: User, start: int, end: int) -> Calenda
             if result["error"]:
                 errors[url] = CalendarParseError(result["error"])
                 failed_urls.add(url)
+                del caldav_state.versions[url]  # so that it is fetched again
             else:
                 busy_times[url] = _to_remote_busy_times(result["busy"], result["unread_events"], result["appointments"])
 
-    # Without its version, a calendar that failed is fetched again next time.
-    versions = {url: version for url, version in caldav_state.versions.items() if url not in errors}
     caldav_json = dict(previous_state.caldav_state or {})  # it may have keys of a later release
-    caldav_json.update(replace(caldav_state, versions=versions).to_json())
+    caldav_json.update(caldav_state.to_json())
     sync_state = replace(
         previous_state,
         caldav_state=caldav_json,

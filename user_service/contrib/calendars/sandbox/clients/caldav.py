@@ -51,8 +51,6 @@ READ_TIMEOUT_SECONDS = 10.0
 CALDAV_TIMEOUT_SECONDS = 2 * READ_TIMEOUT_SECONDS
 # After this time, no request is sent. The margin is for returning the calendars fetched so far before the time limit.
 DEADLINE_SECONDS = CALDAV_TIMEOUT_SECONDS - 4
-# A slower RDATE query is repeated once all calendars have their events. A slow server gets more time.
-QUICK_QUERY_SECONDS = 2.0
 RECENT_CHANGE_SECONDS = 60
 
 # The calendars of an account by URL: the name of each, and whether it is selected.
@@ -60,6 +58,8 @@ CalendarNames = dict[str, tuple[str, bool]]
 
 # The version of a whole calendar: RFC 6578, section 4, and Apple's older property.
 _VERSION_PROPERTIES = (f"{DAV}sync-token", "{http://calendarserver.org/ns/}getctag")
+# Appended to the stored version of a calendar that the next sync must fetch again.
+_UNFINISHED = "?"
 # On SOGo and EGroupware, a calendar's version ends with the Unix time of its last change.
 _VERSION_TIMESTAMP = re.compile(r"(?<!\d)(\d{10})\D*$")
 
@@ -70,7 +70,7 @@ class AccountState:
 
     Attributes:
         account_hash: Identifies the URL and the username for which the state is valid.
-        versions: The version of each calendar that was fetched, by URL. With "", it is fetched again.
+        versions: The version of each calendar, by URL. If it is "" or ends with `_UNFINISHED`, it is fetched again.
         resume_url: The first calendar for which the sync ran out of time, or "".
         expands_recurrences: Whether the server is known to match a series by its later occurrences.
     """
@@ -107,11 +107,12 @@ class AccountState:
 
 def without_versions(state: Mapping[str, Any]) -> dict[str, Any]:
     """Return a stored AccountState with which the next sync fetches every calendar, even an unchanged one."""
-    return {**state, "seen": dict.fromkeys(state.get("seen", ()), "")}
+    versions = {url: version if version.endswith(_UNFINISHED) else "" for url, version in state.get("seen", {}).items()}
+    return {**state, "seen": versions}
 
 
 def get_synced_urls(state: Mapping[str, Any]) -> Collection[str]:
-    """Return the calendars that the sync which stored this AccountState had no error for."""
+    """Return the calendars that a stored AccountState has a version for. The server has listed them in that sync."""
     return set(state.get("seen", ()))
 
 
@@ -185,7 +186,9 @@ class _AccountDownloader:
         self._fetcher = fetcher
         self._days = days
         self._previous_versions = previous.versions if previous else {}
-        self._first_url = previous.resume_url if previous else ""
+        self._previous_resume_url = previous.resume_url if previous else ""
+        self._first_url = ""
+        self._has_unanswered_query = False
         self.expands_recurrences = previous.expands_recurrences if previous else False
         self.resume_url = ""
         self.versions: dict[str, str] = {}
@@ -193,51 +196,43 @@ class _AccountDownloader:
         self.errors: dict[str, SyncError] = {}
 
     def fetch_changed(self, calendars: Mapping[str, Properties]) -> None:
+        """Fetch the calendars that have changed, or that the previous sync has left unfinished.
+
+        Even a server that expands RRULEs may miss RDATEs. Those queries come last, so that they hold up no events. But
+        an unfinished calendar is finished at once, so that an account that runs out of time makes progress.
+        """
         # Start with the calendar for which the previous sync ran out of time.
         urls = list(calendars)
-        offset = urls.index(self._first_url) if self._first_url in calendars else 0
-        postponed_urls: list[str] = []
-        for index, url in enumerate(urls[offset:] + urls[:offset]):
+        offset = urls.index(self._previous_resume_url) if self._previous_resume_url in calendars else 0
+        postponed_urls = []
+        for url in urls[offset:] + urls[:offset]:
             version = self.versions[url] = _compute_version(calendars[url], self._days)
             if version and version == self._previous_versions.get(url):
                 continue
-            started_at = time.monotonic()
+            self._first_url = self._first_url or url
             try:
-                self.events[url] = self._fetch_calendar(url, calendars[url], is_first=index == 0)
-                # Even a server that expands RRULEs may miss RDATEs. If that query is slow, other calendars come first.
-                if postponed_urls or not self._try_quick_rdate_query(url, time.monotonic() - started_at):
-                    postponed_urls.append(url)
+                self.events[url] = self._fetch_calendar(url, calendars[url])
             except SyncError as exc:
                 self.errors[url] = exc
-                del self.versions[url]
-                # The first calendar had the whole time budget, so starting with it again would not help.
-                if self._fetcher.is_past_deadline and index > 0 and not self.resume_url:
-                    self.resume_url = url
+                self._leave_unfinished(url)
+                continue
+            if self._previous_versions.get(url) == version + _UNFINISHED and not self._has_unanswered_query:
+                self._add_missed_series(url, self.events[url], "RDATE")
+            else:
+                postponed_urls.append(url)
         for url in postponed_urls:
             self._add_missed_series(url, self.events[url], "RDATE")
 
-    def _fetch_calendar(self, url: str, properties: Properties, *, is_first: bool) -> dict[str, bytes]:
+    def _fetch_calendar(self, url: str, properties: Properties) -> dict[str, bytes]:
         events = fetch_calendar(self._fetcher, url, properties, self._days)
         if not self.expands_recurrences:
             self.expands_recurrences = any(is_matched_by_recurrence(event, self._days) for event in events.values())
         if not self.expands_recurrences:
             self._add_missed_series(url, events, "RRULE")
             # The deadline may have cut that query short. Fail, so that the next sync starts with this calendar.
-            if self._fetcher.is_past_deadline and not is_first:
+            if self._fetcher.is_past_deadline and url != self._first_url:
                 raise RetryableSyncError(f"{parse_url(url).host} does not answer in time.")
         return events
-
-    def _try_quick_rdate_query(self, url: str, events_seconds: float) -> bool:
-        """Complete a calendar before the next one starts, so that an account that runs out of time makes progress.
-
-        `events_seconds` is how long its events have taken. Return whether the query has succeeded.
-        """
-        try:
-            with self._fetcher.limit_time(max(QUICK_QUERY_SECONDS, 2 * events_seconds)):
-                self.events[url].update(fetch_missed_series(self._fetcher, url, self.events[url], "RDATE"))
-        except RetryableSyncError:
-            return False
-        return True
 
     def _add_missed_series(self, url: str, events: dict[str, bytes], rule_property: str) -> None:
         """Add to `events`, which count even if this fails. After a temporary failure, the next sync tries again."""
@@ -246,10 +241,18 @@ class _AccountDownloader:
         except RetryableSyncError as exc:
             if rule_property == "RRULE":
                 events.update(UNREAD_SERIES)
-            if isinstance(exc, NoResponse | TransientSyncError):
-                self.versions[url] = ""
-            if isinstance(exc, NoResponse):  # a server that rejects the query may always do so, which nobody can mend
+            is_unanswered = isinstance(exc, NoResponse) or self._fetcher.remaining_bytes < 0
+            if is_unanswered or isinstance(exc, TransientSyncError):
+                self._leave_unfinished(url)
+            if is_unanswered:  # a server that rejects the query may always do so, which nobody can mend
                 self.errors[url] = exc
+                self._has_unanswered_query = True
+
+    def _leave_unfinished(self, url: str) -> None:
+        self.versions[url] = self.versions[url].removesuffix(_UNFINISHED) + _UNFINISHED
+        # The first calendar had the whole time budget, so starting with it again would not help.
+        if self._fetcher.is_past_deadline and url != self._first_url and not self.resume_url:
+            self.resume_url = url
 
 
 def _get_display_name(url: str, properties: Properties) -> str:

@@ -3,8 +3,7 @@
 import re
 import socket
 import time
-from collections.abc import Iterator, Mapping
-from contextlib import contextmanager
+from collections.abc import Mapping
 from dataclasses import dataclass, field
 from http import HTTPStatus
 from io import BytesIO
@@ -249,16 +248,6 @@ class Fetcher:
     @property
     def is_past_deadline(self) -> bool:
         return time.monotonic() >= self._deadline
-
-    @contextmanager
-    def limit_time(self, seconds: float) -> Iterator[None]:
-        """Give the requests in this block an earlier deadline."""
-        deadline = self._deadline
-        self._deadline = min(deadline, time.monotonic() + seconds)
-        try:
-            yield
-        finally:
-            self._deadline = deadline
 
     def trusts(self, url: str) -> bool:
         return get_origin(url) in self._trusted_origins

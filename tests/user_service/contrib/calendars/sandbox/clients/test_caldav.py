@@ -314,13 +314,15 @@ def test_next_sync_starts_with_the_calendar_that_timed_out(hostile: Hostile, mon
         return result["state"], [url[-2] for url in result["errors"]]
 
     first, missing = sync_account({})
-    assert missing == ["b", "c"]
+    assert missing == ["b", "c", "a"], "no time is left for the RDATE query of a"
     hostile.received.clear()
     second, missing = sync_account(first)
-    assert (hostile.requested, missing) == (["PROPFIND /dav/", "REPORT /dav/b/"], ["b", "c"])
+    assert (hostile.requested, missing) == (["PROPFIND /dav/", "REPORT /dav/b/"], ["b", "c", "a"])
     third, missing = sync_account(second)
     assert missing == ["b"]
-    assert third["seen"].keys() == {f"{hostile.url}/dav/{name}/" for name in "ac"}
+    hostile.received.clear()
+    sync_account(third)
+    assert hostile.requested == ["PROPFIND /dav/", "REPORT /dav/b/"]
 
 
 def respond_by_body(hostile: Hostile, **behaviors: Behavior) -> Behavior:
@@ -379,38 +381,90 @@ def fetch_in_process(url, state):
     return result
 
 
-def test_hanging_rdate_queries_leave_time_for_the_events_of_all_calendars(hostile, monkeypatch):
-    monkeypatch.setattr(caldav, "DEADLINE_SECONDS", caldav.QUICK_QUERY_SECONDS + 2)
+def respond_after(hostile, seconds, behavior):
+    def behave(connection):
+        hostile.over.wait(seconds)
+        behavior(connection)
+
+    return behave
+
+
+def get_letters(urls):
+    return "".join(sorted(url[-2] for url in urls))
+
+
+def test_hanging_rdate_queries_leave_time_for_the_events_of_all_changed_calendars(hostile, monkeypatch):
+    monkeypatch.setattr(caldav, "DEADLINE_SECONDS", 2)
     hostile.routes["PROPFIND /dav/"] = multistatus(*(collection(f"/dav/{name}/") for name in "abc"))
-    hanging = respond_by_body(hostile, RDATE=hostile.hang, time_range=respond_with_events(SERIES))
-    hostile.routes |= {f"REPORT /dav/{name}/": hanging for name in "abc"}
+    events = respond_after(hostile, 0.2, respond_with_events(SERIES))
+    hostile.routes |= {
+        f"REPORT /dav/{name}/": respond_by_body(hostile, RDATE=hostile.hang, time_range=events) for name in "abc"
+    }
 
     first = fetch_in_process(hostile.url, {})
-
-    assert [url[-2] for url in first["event_counts"]] == ["a", "b", "c"]
-    assert [url[-2] for url in first["errors"]] == ["a", "b", "c"], "the last two queries are skipped"
-    hostile.routes |= {f"REPORT /dav/{name}/": respond_with_events(SERIES) for name in "abc"}
     second = fetch_in_process(hostile.url, first["state"])
-    assert (len(second["event_counts"]), second["errors"]) == (3, {})
+    hostile.routes["PROPFIND /dav/"] = multistatus(*(collection(f"/dav/{name}/", version="2") for name in "abc"))
+    changed = fetch_in_process(hostile.url, second["state"])
+
+    assert [get_letters(result["event_counts"]) for result in (first, changed)] == ["abc", "abc"]
+    assert [get_letters(result["errors"]) for result in (first, second, changed)] == ["abc"] * 3
+    hostile.routes |= {f"REPORT /dav/{name}/": respond_with_events(SERIES) for name in "abc"}
+    mended = fetch_in_process(hostile.url, changed["state"])
+    assert (get_letters(mended["event_counts"]), mended["errors"]) == ("abc", {})
 
 
+@pytest.mark.extended
 def test_account_on_a_server_that_is_always_slow_is_complete_after_several_syncs(hostile, monkeypatch):
-    monkeypatch.setattr(caldav, "QUICK_QUERY_SECONDS", 0.1)
-    monkeypatch.setattr(caldav, "DEADLINE_SECONDS", 1.5)
-
-    def respond_slowly(connection):
-        hostile.over.wait(0.4)
-        respond_with_events(SERIES)(connection)
-
+    """A sync has time for the events of all calendars, or for one calendar with its missed series."""
+    monkeypatch.setattr(caldav, "DEADLINE_SECONDS", 4)
     hostile.routes["PROPFIND /dav/"] = multistatus(*(collection(f"/dav/{name}/") for name in "abc"))
-    hostile.routes |= {f"REPORT /dav/{name}/": respond_slowly for name in "abc"}
+    for name in "abc":
+        missed = multistatus(response(f"/dav/{name}/missed.ics", f"<C:calendar-data>{SERIES}</C:calendar-data>"))
+        hostile.routes[f"REPORT /dav/{name}/"] = respond_by_body(
+            hostile,
+            time_range=respond_after(hostile, 0.7, respond_with_events(SERIES)),
+            RDATE=respond_after(hostile, 2.2, missed),
+            calendar_multiget=missed,
+        )
     result = fetch_in_process(hostile.url, {})
-    assert result["errors"]
+    counts = result["event_counts"]
+    assert (list(counts.values()), get_letters(result["errors"])) == ([1, 1, 1], "abc")
 
-    for _ in range(5):
+    for _ in range(4):
         result = fetch_in_process(hostile.url, result["state"])
+        counts |= result["event_counts"]
 
-    assert (result["errors"], result["event_counts"]) == ({}, {})
+    assert (list(counts.values()), result["errors"]) == ([2, 2, 2], {})
+
+
+@pytest.mark.extended
+def test_slow_calendars_without_a_version_take_turns(hostile, monkeypatch):
+    monkeypatch.setattr(caldav, "DEADLINE_SECONDS", 2)
+    hostile.routes["PROPFIND /dav/"] = multistatus(*(collection(f"/dav/{name}/", version="") for name in "abc"))
+    events = respond_after(hostile, 1.05, respond_with_events(SERIES))
+    hostile.routes |= {f"REPORT /dav/{name}/": respond_by_body(hostile, time_range=events) for name in "abc"}
+    state, fetched = {}, ""
+
+    for _ in range(4):
+        result = fetch_in_process(hostile.url, state)
+        state, fetched = result["state"], fetched + get_letters(result["event_counts"])
+
+    assert fetched == "abca"
+
+
+def test_rdate_query_is_reported_and_repeated_if_other_calendars_leave_no_bytes_for_it(hostile, monkeypatch):
+    monkeypatch.setattr(caldav, "MAX_ACCOUNT_BYTES", 100_000)
+    hostile.routes["PROPFIND /dav/"] = multistatus(*(collection(f"/dav/{name}/") for name in "ab"))
+    large = respond_with_events(SERIES.replace("END:VEVENT", f"SUMMARY:{'x' * 60_000}\nEND:VEVENT"))
+    hostile.routes |= {f"REPORT /dav/{name}/": respond_by_body(hostile, time_range=large) for name in "ab"}
+    state, missing = {}, []
+
+    for _ in range(3):
+        result = fetch_in_process(hostile.url, state)
+        state = result["state"]
+        missing.append(get_letters(result["errors"]))
+
+    assert missing == ["ab", "b", ""]
 
 
 @pytest.mark.parametrize("failure", [close_connection, respond_with(b"", "503 Oops")], ids=["drop", "outage"])
@@ -584,7 +638,8 @@ def test_size_limit_covers_all_responses(hostile: Hostile) -> None:
 
     account = fetch(hostile.url)
     assert len(account.vevents) == 2
-    assert [reason for _, reason, _ in account.errors.values()] == ["It is larger than 10 MiB. Choose other calendars."]
+    reasons = [reason for _, reason, _ in account.errors.values()]
+    assert reasons == ["It is larger than 10 MiB. Choose other calendars."] * 3, "two lack their RDATE query"
 
 
 def test_trickling_server_times_out(hostile: Hostile, monkeypatch: pytest.MonkeyPatch) -> None:
