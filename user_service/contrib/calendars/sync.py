@@ -219,10 +219,10 @@ def sync_caldav(calendar: Calendar, user: User, start: int, end: int) -> Calenda
         error.calendar = replace(calendar.with_sync_state(sync_state), missing=missing)
         raise error
 
-    # A sync that ran out of time counts as a failure, so that `sync` schedules the next one before the regular interval
-    # ends. If it fetched no calendar at all, an earlier attempt would not help.
-    ran_out_of_time, made_progress = bool(caldav_state.resume_url), bool(event_counts)
-    is_incomplete = ran_out_of_time and made_progress
+    # A sync that ran out of time or bytes counts as a failure, so that `sync` schedules the next one before the regular
+    # interval ends. If it fetched no calendar at all, an earlier attempt would not help.
+    was_cut_short, made_progress = bool(caldav_state.resume_url), bool(event_counts)
+    is_incomplete = was_cut_short and made_progress
     failures = min(calendar.failures + 1, MAX_COUNTED_FAILURES) if is_incomplete else 0
     calendar = replace(calendar, covers=(start, end), cached_content=b"", failures=failures, digest=RULES_VERSION)
     synced = _merge_account(calendar, busy_times, errors, names, sync_state)

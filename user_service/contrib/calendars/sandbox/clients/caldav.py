@@ -71,7 +71,7 @@ class AccountState:
     Attributes:
         account_hash: Identifies the URL and the username for which the state is valid.
         versions: The version of each calendar, by URL. If it is "" or ends with `_UNFINISHED`, it is fetched again.
-        resume_url: The first calendar for which the sync ran out of time, or "".
+        resume_url: The first calendar for which the sync ran out of time or bytes, or "".
         expands_recurrences: Whether the server is known to match a series by its later occurrences.
     """
 
@@ -201,7 +201,7 @@ class _AccountDownloader:
         Even a server that expands RRULEs may miss RDATEs. Those queries come last, so that they hold up no events. But
         an unfinished calendar is finished at once, so that an account that runs out of time makes progress.
         """
-        # Start with the calendar for which the previous sync ran out of time.
+        # Start with the calendar for which the previous sync ran out of time or bytes.
         urls = list(calendars)
         offset = urls.index(self._previous_resume_url) if self._previous_resume_url in calendars else 0
         postponed_urls = []
@@ -250,8 +250,9 @@ class _AccountDownloader:
 
     def _leave_unfinished(self, url: str) -> None:
         self.versions[url] = self.versions[url].removesuffix(_UNFINISHED) + _UNFINISHED
-        # The first calendar had the whole time budget, so starting with it again would not help.
-        if self._fetcher.is_past_deadline and url != self._first_url and not self.resume_url:
+        is_budget_spent = self._fetcher.is_past_deadline or self._fetcher.remaining_bytes < 0
+        # The first calendar had the whole budget, so starting with it again would not help.
+        if is_budget_spent and url != self._first_url and not self.resume_url:
             self.resume_url = url
 
 

@@ -452,11 +452,17 @@ def test_slow_calendars_without_a_version_take_turns(hostile, monkeypatch):
     assert fetched == "abca"
 
 
-def test_rdate_query_is_reported_and_repeated_if_other_calendars_leave_no_bytes_for_it(hostile, monkeypatch):
+@pytest.mark.parametrize(
+    ("rdate_query", "expected"),
+    [(multistatus(), ["ab", "a", ""]), (respond_with(b"", "503 Oops"), ["ab", "a", "b"])],
+    ids=["working", "outage"],
+)
+def test_large_calendars_take_turns_and_report_a_skipped_rdate_query(hostile, monkeypatch, rdate_query, expected):
     monkeypatch.setattr(caldav, "MAX_ACCOUNT_BYTES", 100_000)
     hostile.routes["PROPFIND /dav/"] = multistatus(*(collection(f"/dav/{name}/") for name in "ab"))
     large = respond_with_events(SERIES.replace("END:VEVENT", f"SUMMARY:{'x' * 60_000}\nEND:VEVENT"))
-    hostile.routes |= {f"REPORT /dav/{name}/": respond_by_body(hostile, time_range=large) for name in "ab"}
+    report = respond_by_body(hostile, time_range=large, RDATE=rdate_query)
+    hostile.routes |= {f"REPORT /dav/{name}/": report for name in "ab"}
     state, missing = {}, []
 
     for _ in range(3):
@@ -464,7 +470,7 @@ def test_rdate_query_is_reported_and_repeated_if_other_calendars_leave_no_bytes_
         state = result["state"]
         missing.append(get_letters(result["errors"]))
 
-    assert missing == ["ab", "b", ""]
+    assert missing == expected
 
 
 @pytest.mark.parametrize("failure", [close_connection, respond_with(b"", "503 Oops")], ids=["drop", "outage"])
