@@ -558,7 +558,8 @@ def test_event_that_a_caldav_server_cannot_send_does_not_affect_the_others(clien
 def test_broken_calendar_of_an_account_does_not_affect_the_others(client: APIClient, dav: DAV) -> None:
     dav.listed["team"] = response("/ann/team/", properties(displayname("team"), version="2"))
     with override_route(dav, "REPORT /ann/team/", events(["BEGIN:VEVENT"])):
-        assert [item["name"] for item in sync_again(client)["missing"]] == ["Team"]
+        for _ in range(2):  # the second sync must not take it for unchanged
+            assert [item["name"] for item in sync_again(client)["missing"]] == ["Team"]
         assert len(busy(client)) == 3
     assert sync_again(client)["missing"] == []
 

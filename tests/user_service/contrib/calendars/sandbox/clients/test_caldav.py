@@ -414,6 +414,20 @@ def test_hanging_rdate_queries_leave_time_for_the_events_of_all_changed_calendar
 
 
 @pytest.mark.extended
+def test_unfinished_calendars_get_their_events_first_once_an_rdate_query_hangs(hostile, monkeypatch):
+    monkeypatch.setattr(caldav, "READ_TIMEOUT_SECONDS", 2)
+    monkeypatch.setattr(caldav, "DEADLINE_SECONDS", 3.9)
+    hostile.routes["PROPFIND /dav/"] = multistatus(*(collection(f"/dav/{name}/") for name in "abc"))
+    hanging = respond_by_body(hostile, RDATE=hostile.hang, time_range=respond_with_events(SERIES))
+    hostile.routes |= {f"REPORT /dav/{name}/": hanging for name in "abc"}
+    first = fetch_in_process(hostile.url, {})
+
+    second = fetch_in_process(hostile.url, first["state"])
+
+    assert get_letters(second["event_counts"]) == "abc"
+
+
+@pytest.mark.extended
 def test_account_on_a_server_that_is_always_slow_is_complete_after_several_syncs(hostile, monkeypatch):
     """A sync has time for the events of all calendars, or for one calendar with its missed series."""
     monkeypatch.setattr(caldav, "DEADLINE_SECONDS", 4)
