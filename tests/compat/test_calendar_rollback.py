@@ -9,14 +9,22 @@ import requests
 from cryptography.fernet import Fernet
 
 from tests.support import factories
+from tests.support.caldav_servers import PASSWORD, USERNAME, Radicale
 from tests.support.calendar_api import NINE, calendar, event, interval
 from tests.support.commands import command, run
 from tests.support.releases import PREVIOUS_RELEASE, OldService, unpack_release
 from tests.support.servers import HOST, ROOT, TIMEOUT_SECONDS, Redis, Service
-from tests.support.stub_server import StubServer, respond_with
+from tests.support.stub_server import StubServer, close_connection, respond_with
 
 pytestmark = pytest.mark.long
 ANN = factories.email("ann")
+
+
+def run_worker(folder: Path, redis: Redis, **settings: str) -> None:
+    """Sync the due calendars with the release in this folder."""
+    env = os.environ | {"REDIS_URL": redis.url, "DJANGO_SETTINGS_MODULE": "user_service.settings"} | settings
+    worker = command("user_service", "run_worker", "--once")
+    subprocess.run(worker, cwd=folder, env=env, check=True, timeout=TIMEOUT_SECONDS)
 
 
 def test_releases_agree_on_an_absence_around_a_booking_whichever_has_synced_it(tmp_path: Path) -> None:
@@ -33,9 +41,7 @@ def test_releases_agree_on_an_absence_around_a_booking_whichever_has_synced_it(t
             """Sync an absence that ends this many hours after 9:00 with the worker in this folder."""
             feed.behave = respond_with(calendar(event(0, end)), "200 OK", "text/calendar")
             assert requests.post(f"{old.url}/users/{ANN}/calendars/work/refresh", timeout=30).status_code == 202
-            worker_env = os.environ | env | {"REDIS_URL": redis.url, "DJANGO_SETTINGS_MODULE": "user_service.settings"}
-            worker = command("user_service", "run_worker", "--once")
-            subprocess.run(worker, cwd=folder, env=worker_env, check=True, timeout=TIMEOUT_SECONDS)
+            run_worker(folder, redis, **env)
 
         def query(service: Service) -> list[tuple[int, int]]:
             """Return when Ann is busy apart from the booking, in hours after 9:00."""
@@ -70,8 +76,46 @@ def test_previous_release_syncs_a_reencrypted_calendar_without_the_old_key(tmp_p
         result = run("user_service", "reencrypt_calendars", REDIS_URL=redis.url, CALENDAR_KEYS=f"{new_key},{old_key}")
         assert result.code == 0
 
-        env = os.environ | {"REDIS_URL": redis.url, "DJANGO_SETTINGS_MODULE": "user_service.settings"}
-        env |= {"CALENDAR_KEYS": new_key, "CALENDAR_PRIVATE_NETWORKS": f"{HOST}/32"}
-        worker = command("user_service", "run_worker", "--once")
-        subprocess.run(worker, cwd=source, env=env, check=True, timeout=TIMEOUT_SECONDS)
+        run_worker(source, redis, CALENDAR_KEYS=new_key, CALENDAR_PRIVATE_NETWORKS=f"{HOST}/32")
         assert requests.get(work, timeout=30).json()["state"] == "ok"
+
+
+def test_previous_release_finishes_a_caldav_calendar_that_this_one_has_left_unfinished(tmp_path: Path) -> None:
+    source = unpack_release(PREVIOUS_RELEASE, tmp_path / "source")
+    env = {"CALENDAR_KEYS": Fernet.generate_key().decode(), "CALENDAR_PRIVATE_NETWORKS": f"{HOST}/32"}
+    with (
+        Redis(tmp_path) as redis,
+        Radicale() as radicale,
+        StubServer() as proxy,
+        OldService(source, "user-service", REDIS_URL=redis.url, **env) as old,
+    ):
+
+        def forward(connection):
+            request = proxy.received[-1]
+            method, path, _ = request.line.split()
+            headers = {"Depth": request.headers["Depth"]}
+            response = radicale.session.request(method, radicale.url + path, data=request.body, headers=headers)
+            respond_with(response.content, f"{response.status_code} {response.reason}", "application/xml")(connection)
+
+        def drop_rdate_query(connection):
+            (close_connection if b"RDATE" in proxy.received[-1].body else forward)(connection)
+
+        def sync(folder, behavior):
+            """Return whether the RDATE query was sent, and the number of busy times and of missing calendars."""
+            proxy.behave, proxy.received = behavior, []
+            assert requests.post(f"{work}/refresh", timeout=30).status_code == 202
+            run_worker(folder, redis, **env)
+            account = requests.get(work, timeout=30).json()
+            is_sent = any(b"RDATE" in request.body for request in proxy.received)
+            return is_sent, account["busy_count"], len(account["missing"])
+
+        radicale.add_calendar("own")
+        radicale.put("own", "1", *(line for line in event(0, 1) if line.startswith("DT")))
+        factories.create_user(old.url, "ann", *factories.ALWAYS)
+        work = f"{old.url}/users/{ANN}/calendars/work"
+        login = {"url": proxy.url + radicale.home, "username": USERNAME, "password": PASSWORD}
+        assert requests.put(work, json={"kind": "caldav", **login}, timeout=30).ok
+
+        assert sync(ROOT, drop_rdate_query) == (True, 1, 1)
+        assert sync(source, forward) == (True, 1, 0)
+        assert sync(ROOT, forward) == (False, 1, 0)
