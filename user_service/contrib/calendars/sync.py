@@ -80,7 +80,7 @@ def sync(calendar: Calendar, user: User) -> Calendar:
         return _schedule_retry(exc.calendar or calendar, exc)
 
     delay = DAY_MINUTES if calendar.kind == CalendarKind.UPLOAD else settings.CALENDAR_SECONDS / 60
-    # `sync_caldav` counts a failure if it ran out of time before it had synced all calendars of the account.
+    # `sync_caldav` counts a failure if it ran out of time or bytes before it had synced all calendars of the account.
     is_incomplete = synced.failures > calendar.failures
     if is_incomplete:
         delay = min(2**calendar.failures, delay)

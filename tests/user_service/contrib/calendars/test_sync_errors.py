@@ -564,6 +564,18 @@ def test_broken_calendar_of_an_account_does_not_affect_the_others(client: APICli
     assert sync_again(client)["missing"] == []
 
 
+@pytest.mark.parametrize("version", ["2", ""], ids=["version", "no-version"])
+def test_oversized_calendar_of_an_account_does_not_affect_the_others(client, dav, version):
+    for name in ("work", "team"):
+        dav.listed[name] = response(f"/ann/{name}/", properties(displayname(name), version=version))
+    dav.routes |= {"REPORT /ann/work/": events(event(8, 9)), "REPORT /ann/team/": dav.flood}
+
+    for _ in range(2):  # the second sync starts with the oversized one
+        account = sync_again(client)
+        assert (account["state"], [item["name"] for item in account["missing"]]) == ("ok", ["Team"])
+        assert interval(8, 9) in busy(client)
+
+
 @pytest.mark.long
 @pytest.mark.extended
 def test_calendar_that_times_out_does_not_affect_the_others(client: APIClient, dav: DAV) -> None:

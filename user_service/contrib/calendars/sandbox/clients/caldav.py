@@ -165,7 +165,7 @@ def fetch_account(
         state=new_state.to_json(),
         names={url: (_get_display_name(url, props), is_selected) for url, (props, is_selected) in calendars.items()},
         event_counts={url: len(events) for url, events in downloader.events.items()},
-        errors={url: error.serialize() for url, error in downloader.errors.items()},
+        errors=downloader.errors,
     )
     return result, [event for events in downloader.events.values() for event in events.values()]
 
@@ -193,7 +193,7 @@ class _AccountDownloader:
         self.resume_url = ""
         self.versions: dict[str, str] = {}
         self.events: dict[str, dict[str, bytes]] = {}
-        self.errors: dict[str, SyncError] = {}
+        self.errors: dict[str, SerializedError] = {}  # an exception would keep its response in memory
 
     def fetch_changed(self, calendars: Mapping[str, Properties]) -> None:
         """Fetch the calendars that have changed, or that the previous sync has left unfinished.
@@ -210,11 +210,13 @@ class _AccountDownloader:
             if version and version == self._previous_versions.get(url):
                 continue
             self._first_url = self._first_url or url
+            remaining_bytes = self._fetcher.remaining_bytes
             try:
                 self.events[url] = self._fetch_calendar(url, calendars[url])
             except SyncError as exc:
-                self.errors[url] = exc
+                self.errors[url] = exc.serialize()
                 self._leave_unfinished(url)
+                self._fetcher.remaining_bytes = remaining_bytes  # only what is kept counts against the limit
                 continue
             if self._previous_versions.get(url) == version + _UNFINISHED and not self._has_unanswered_query:
                 self._add_missed_series(url, self.events[url], "RDATE")
@@ -241,11 +243,10 @@ class _AccountDownloader:
         except RetryableSyncError as exc:
             if rule_property == "RRULE":
                 events.update(UNREAD_SERIES)
-            is_unanswered = isinstance(exc, NoResponse) or self._fetcher.remaining_bytes < 0
-            if is_unanswered or isinstance(exc, TransientSyncError):
+            if isinstance(exc, NoResponse | TransientSyncError):
                 self._leave_unfinished(url)
-            if is_unanswered:  # a server that rejects the query may always do so, which nobody can mend
-                self.errors[url] = exc
+            if isinstance(exc, NoResponse):  # a server that rejects the query may always do so, which nobody can mend
+                self.errors[url] = exc.serialize()
                 self._has_unanswered_query = True
 
     def _leave_unfinished(self, url: str) -> None:

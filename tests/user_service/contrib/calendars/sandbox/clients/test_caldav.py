@@ -468,10 +468,10 @@ def test_slow_calendars_without_a_version_take_turns(hostile, monkeypatch):
 
 @pytest.mark.parametrize(
     ("rdate_query", "expected"),
-    [(multistatus(), ["ab", "a", ""]), (respond_with(b"", "503 Oops"), ["ab", "a", "b"])],
+    [(multistatus(), ["b", "", ""]), (respond_with(b"", "503 Oops"), ["b", "a", "b"])],
     ids=["working", "outage"],
 )
-def test_large_calendars_take_turns_and_report_a_skipped_rdate_query(hostile, monkeypatch, rdate_query, expected):
+def test_large_calendars_take_turns(hostile, monkeypatch, rdate_query, expected):
     monkeypatch.setattr(caldav, "MAX_ACCOUNT_BYTES", 100_000)
     hostile.routes["PROPFIND /dav/"] = multistatus(*(collection(f"/dav/{name}/") for name in "ab"))
     large = respond_with_events(SERIES.replace("END:VEVENT", f"SUMMARY:{'x' * 60_000}\nEND:VEVENT"))
@@ -659,7 +659,18 @@ def test_size_limit_covers_all_responses(hostile: Hostile) -> None:
     account = fetch(hostile.url)
     assert len(account.vevents) == 2
     reasons = [reason for _, reason, _ in account.errors.values()]
-    assert reasons == ["It is larger than 10 MiB. Choose other calendars."] * 3, "two lack their RDATE query"
+    assert reasons == ["It is larger than 10 MiB. Choose other calendars."]
+
+
+@pytest.mark.long
+def test_oversized_calendars_leave_bytes_and_memory_for_the_last_one(hostile):
+    names = [*map(str, range(caldav.MAX_SELECTED_CALENDARS - 1)), "team"]
+    hostile.routes["PROPFIND /dav/"] = multistatus(*(collection(f"/dav/{name}/") for name in names))
+    hostile.routes |= {f"REPORT /dav/{name}/": hostile.flood for name in names[:-1]}
+
+    account = fetch(hostile.url)
+
+    assert (len(fetched_events(account)), len(account.errors)) == (2, len(names) - 1)
 
 
 def test_trickling_server_times_out(hostile: Hostile, monkeypatch: pytest.MonkeyPatch) -> None:
