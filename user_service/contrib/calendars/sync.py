@@ -104,6 +104,7 @@ def _schedule_retry(calendar: Calendar, error: SyncError) -> Calendar:
     if isinstance(error, OperatorActionRequired):
         logger.error("Calendars of the kind %s need action by the operator: %s", calendar.kind, error.reason)
 
+    failures = 0 if calendar.state == CalendarState.OK else calendar.failures  # incomplete syncs do not count here
     delay: float
     if isinstance(error, DecryptionError):
         state, delay = CalendarState.REFUSED, DECRYPTION_RETRY_MINUTES
@@ -111,12 +112,12 @@ def _schedule_retry(calendar: Calendar, error: SyncError) -> Calendar:
         state, delay = CalendarState.REFUSED, DAY_MINUTES
     else:
         base_delay = 1 if isinstance(error, TransientSyncError) else settings.CALENDAR_SECONDS / 60
-        state, delay = CalendarState.FAILING, min(base_delay * 2**calendar.failures, MAX_BACKOFF_MINUTES)
+        state, delay = CalendarState.FAILING, min(base_delay * 2**failures, MAX_BACKOFF_MINUTES)
     return replace(
         calendar,
         state=state,
         reason=error.reason,
-        failures=min(calendar.failures + 1, MAX_COUNTED_FAILURES),
+        failures=min(failures + 1, MAX_COUNTED_FAILURES),
         next_sync=current_minute() + _add_jitter(max(delay, error.retry_after / 60)),
     )
 

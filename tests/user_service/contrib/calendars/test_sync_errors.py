@@ -576,6 +576,24 @@ def test_oversized_calendar_of_an_account_does_not_affect_the_others(client, dav
         assert interval(8, 9) in busy(client)
 
 
+def test_incomplete_syncs_do_not_delay_the_retry_after_an_outage(client, dav):
+    for name in ("work", "team", "sport"):
+        dav.listed[name] = response(f"/ann/{name}/", properties(displayname(name), version=""))
+    dav.routes |= {"REPORT /ann/team/": dav.flood, "REPORT /ann/sport/": dav.flood}
+    account = sync_again(client)
+
+    for is_down in (False, False, False, True):
+        if is_down:
+            dav.routes["PROPFIND /ann/"] = dav.routes["PROPFIND /"] = respond_with(b"", "503 Oops")
+        due = datetime.fromisoformat(account["next_read"])
+        with time_machine.travel(due):
+            sync_due()
+            account = get_work_calendar(client)
+
+    assert account["state"] == "failing"
+    assert datetime.fromisoformat(account["next_read"]) - due <= timedelta(minutes=2)
+
+
 @pytest.mark.long
 @pytest.mark.extended
 def test_calendar_that_times_out_does_not_affect_the_others(client: APIClient, dav: DAV) -> None:
