@@ -58,15 +58,15 @@ def send_request(fetcher: Fetcher, method: str, url: str, depth: int, body: str)
 def parse_multistatus(response: FetchResponse) -> list[Resource]:
     """Return the resources in a response, with the properties that the server found. Raise SyncError."""
     response.raise_for_status()
-    not_caldav = RetryableSyncError(f"{parse_url(response.url).host} did not answer as a CalDAV server does.")
+    not_caldav = f"{parse_url(response.url).host} did not answer as a CalDAV server does."
     parser = XMLParser(target=StrictTreeBuilder())  # noqa: S314  the builder rejects entities
     try:
         parser.feed(response.content)
         root = parser.close()
     except (ParseError, ValueError, LookupError):  # LookupError: unknown encoding
-        raise not_caldav from None
+        raise RetryableSyncError(not_caldav) from None
     if response.status != HTTPStatus.MULTI_STATUS or root.tag != f"{DAV}multistatus":
-        raise not_caldav
+        raise RetryableSyncError(not_caldav)
 
     resources = []
     for element in root.iterfind(f"{DAV}response"):

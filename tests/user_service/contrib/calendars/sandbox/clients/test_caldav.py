@@ -662,11 +662,13 @@ def test_size_limit_covers_all_responses(hostile: Hostile) -> None:
     assert reasons == ["It is larger than 10 MiB. Choose other calendars."]
 
 
-@pytest.mark.long
-def test_oversized_calendars_leave_bytes_and_memory_for_the_last_one(hostile):
+@pytest.mark.extended
+@pytest.mark.parametrize("mebibytes", [9, 11], ids=["invalid", "oversized"])
+def test_discarded_responses_leave_bytes_and_memory_for_the_last_calendar(hostile, mebibytes):
     names = [*map(str, range(caldav.MAX_SELECTED_CALENDARS - 1)), "team"]
     hostile.routes["PROPFIND /dav/"] = multistatus(*(collection(f"/dav/{name}/") for name in names))
-    hostile.routes |= {f"REPORT /dav/{name}/": hostile.flood for name in names[:-1]}
+    large = respond_with(b"x" * (mebibytes << 20))
+    hostile.routes |= {f"REPORT /dav/{name}/": large for name in names[:-1]}
 
     account = fetch(hostile.url)
 
