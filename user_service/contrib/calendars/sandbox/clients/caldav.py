@@ -71,7 +71,7 @@ class AccountState:
     Attributes:
         account_hash: Identifies the URL and the username for which the state is valid.
         versions: The version of each calendar, by URL. If it is "" or ends with `_UNFINISHED`, it is fetched again.
-        resume_url: The first calendar for which the sync ran out of time or bytes, or "".
+        resume_url: Where the next sync starts, if this one ran out of time or bytes. Otherwise "".
         expands_recurrences: Whether the server is known to match a series by its later occurrences.
     """
 
@@ -201,7 +201,6 @@ class _AccountDownloader:
         Even a server that expands RRULEs may miss RDATEs. Those queries come last, so that they hold up no events. But
         an unfinished calendar is finished at once, so that an account that runs out of time makes progress.
         """
-        # Start with the calendar for which the previous sync ran out of time or bytes.
         urls = list(calendars)
         offset = urls.index(self._previous_resume_url) if self._previous_resume_url in calendars else 0
         postponed_urls = []
@@ -222,6 +221,9 @@ class _AccountDownloader:
                 self._add_missed_series(url, self.events[url], "RDATE")
             else:
                 postponed_urls.append(url)
+        # The calendar that ran out of time may do so again, so finish the others first. Only once, to keep its turn.
+        if postponed_urls and self._fetcher.is_past_deadline and not self._previous_resume_url:
+            self.resume_url = postponed_urls[0]
         for url in postponed_urls:
             self._add_missed_series(url, self.events[url], "RDATE")
 

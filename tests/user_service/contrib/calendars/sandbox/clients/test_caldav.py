@@ -299,7 +299,7 @@ def test_account_with_too_many_calendars_is_rejected(hostile: Hostile) -> None:
         fetch(hostile.url)
 
 
-def test_next_sync_starts_with_the_calendar_that_timed_out(hostile: Hostile, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_calendar_that_timed_out_gets_a_sync_of_its_own(hostile: Hostile, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(caldav, "DEADLINE_SECONDS", 2)
     hostile.routes["PROPFIND /dav/"] = multistatus(*(collection(f"/dav/{name}/") for name in "abc"))
     hostile.routes |= {
@@ -315,13 +315,15 @@ def test_next_sync_starts_with_the_calendar_that_timed_out(hostile: Hostile, mon
 
     first, missing = sync_account({})
     assert missing == ["b", "c", "a"], "no time is left for the RDATE query of a"
-    hostile.received.clear()
     second, missing = sync_account(first)
-    assert (hostile.requested, missing) == (["PROPFIND /dav/", "REPORT /dav/b/"], ["b", "c", "a"])
+    assert missing == ["b", "c"], "a is finished first"
+    hostile.received.clear()
     third, missing = sync_account(second)
+    assert (hostile.requested, missing) == (["PROPFIND /dav/", "REPORT /dav/b/"], ["b", "c"])
+    fourth, missing = sync_account(third)
     assert missing == ["b"]
     hostile.received.clear()
-    sync_account(third)
+    sync_account(fourth)
     assert hostile.requested == ["PROPFIND /dav/", "REPORT /dav/b/"]
 
 
@@ -459,11 +461,27 @@ def test_slow_calendars_without_a_version_take_turns(hostile, monkeypatch):
     hostile.routes |= {f"REPORT /dav/{name}/": respond_by_body(hostile, time_range=events) for name in "abc"}
     state, fetched = {}, ""
 
-    for _ in range(4):
+    for _ in range(5):
         result = fetch_in_process(hostile.url, state)
         state, fetched = result["state"], fetched + get_letters(result["event_counts"])
 
-    assert fetched == "abca"
+    assert fetched == "aabca"  # the second sync finishes the first calendar
+
+
+@pytest.mark.extended
+def test_slow_calendars_that_change_all_the_time_take_turns(hostile, monkeypatch):
+    monkeypatch.setattr(caldav, "DEADLINE_SECONDS", 2)
+    events = respond_after(hostile, 1.05, respond_with_events(SERIES))
+    hostile.routes |= {f"REPORT /dav/{name}/": respond_by_body(hostile, time_range=events) for name in "ab"}
+    state, fetched = {}, ""
+
+    for version in "123":
+        listed = (collection(f"/dav/{name}/", version=version) for name in "ab")
+        hostile.routes["PROPFIND /dav/"] = multistatus(*listed)
+        result = fetch_in_process(hostile.url, state)
+        state, fetched = result["state"], fetched + get_letters(result["event_counts"])
+
+    assert fetched == "aab"
 
 
 @pytest.mark.parametrize(
