@@ -685,7 +685,7 @@ def test_size_limit_covers_all_responses(hostile: Hostile) -> None:
 def test_discarded_responses_leave_bytes_and_memory_for_the_last_calendar(hostile, mebibytes):
     names = [*map(str, range(caldav.MAX_SELECTED_CALENDARS - 1)), "team"]
     hostile.routes["PROPFIND /dav/"] = multistatus(*(collection(f"/dav/{name}/") for name in names))
-    large = respond_with(b"x" * (mebibytes << 20))
+    large = respond_with(b">" * (mebibytes << 20))
     hostile.routes |= {f"REPORT /dav/{name}/": large for name in names[:-1]}
 
     account = fetch(hostile.url)
