@@ -104,7 +104,8 @@ def _schedule_retry(calendar: Calendar, error: SyncError) -> Calendar:
     if isinstance(error, OperatorActionRequired):
         logger.error("Calendars of the kind %s need action by the operator: %s", calendar.kind, error.reason)
 
-    failures = 0 if calendar.state == CalendarState.OK else calendar.failures  # incomplete syncs do not count here
+    # In the state OK, `failures` counts incomplete syncs, which must not lengthen the wait after an error.
+    failures = 0 if calendar.state == CalendarState.OK else calendar.failures
     delay: float
     if isinstance(error, DecryptionError):
         state, delay = CalendarState.REFUSED, DECRYPTION_RETRY_MINUTES

@@ -221,7 +221,8 @@ class _AccountDownloader:
                 self._add_missed_series(url, self.events[url], "RDATE")
             else:
                 postponed_urls.append(url)
-        # The calendar that ran out of time may do so again, so finish the others first. Only once, to keep its turn.
+        # A slow calendar may use up the next sync too, so that sync first finishes the postponed calendars. It does not
+        # put off the slow one again, or calendars that change all the time would starve it.
         if postponed_urls and self._fetcher.is_past_deadline and not self._previous_resume_url:
             self.resume_url = postponed_urls[0]
         for url in postponed_urls:
