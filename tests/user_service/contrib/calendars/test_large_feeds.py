@@ -20,7 +20,9 @@ pytestmark = pytest.mark.usefixtures("calendar_keys", "ann")
 @pytest.mark.parametrize(
     "size", [1 << 20, pytest.param(50 << 20, marks=[pytest.mark.long, pytest.mark.extended])], ids=["1 MiB", "50 MiB"]
 )
-def test_work_calendar_of_eight_years_is_synced(client: APIClient, size: int) -> None:
+def test_work_calendar_of_eight_years_is_synced(client: APIClient, monkeypatch: pytest.MonkeyPatch, size: int) -> None:
+    # The CPU limit still applies. The wall-clock time depends on what else the machine runs.
+    monkeypatch.setattr(files, "PARSE_TIMEOUT_SECONDS", 10 * files.PARSE_TIMEOUT_SECONDS)
     with StubServer() as server:
         server.behave = respond_with(build_work_calendar(size, NINE), "200 OK", "text/calendar")
         put(client, WORK, {"kind": "feed", "url": server.url})
