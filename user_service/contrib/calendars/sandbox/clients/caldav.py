@@ -221,8 +221,8 @@ class _AccountDownloader:
                 self._add_missed_series(url, self.events[url], "RDATE")
             else:
                 postponed_urls.append(url)
-        # A slow calendar may use up the next sync too, so that sync first finishes the postponed calendars. It does not
-        # put off the slow one again, or calendars that change all the time would starve it.
+        # A slow calendar may use up the next sync too, so resume at the postponed calendars. Skip that if this sync has
+        # resumed already, because calendars that change all the time would starve the slow one.
         if postponed_urls and self._fetcher.is_past_deadline and not self._previous_resume_url:
             self.resume_url = postponed_urls[0]
         for url in postponed_urls:
