@@ -24,6 +24,7 @@ from user_service.contrib.bulk.models import ColumnChoices, ColumnSelection, Dry
 from user_service.contrib.bulk.readers.csv import INTERVALS_EXAMPLE
 from user_service.contrib.bulk.readers.encoding import decode_file
 from user_service.contrib.bulk.readers.files import read_file
+from user_service.contrib.bulk.replacements import warn_of_replacements
 from user_service.contrib.calendars.exceptions import TooManyCalendars
 from user_service.services.sharing import bind_to_current_users, edit_all_sharing_lists
 from user_service.store.users import UpsertOutcome
@@ -103,6 +104,7 @@ class Command(ServiceCommand):
     def _import_file(self, file: TextIOWrapper, choices: ColumnChoices | None) -> None:
         import_file = read_file(file, choices)
         rows = import_file.rows if import_file.is_exact else self._show_guesses(match_users(import_file.rows))
+        rows = warn_of_replacements(rows, is_json=import_file.is_exact)
         now = timezone.now()
         dry_run_state = DryRunState() if self.dry_run else None
         file_status = os.fstat(file.fileno())

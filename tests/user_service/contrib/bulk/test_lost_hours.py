@@ -1,0 +1,88 @@
+"""The hours that a file gives for a person are stored, or a message names their line."""
+
+import json
+
+import pytest
+
+from tests.support.commands import call
+from user_service.contrib.bulk.services import BATCH_SIZE
+
+IDA = "ida@example.org"
+
+
+def import_lines(*lines, code=0):
+    """Return the messages about lines, which a dry run must print too."""
+    messages = []
+    for options in (["--dry-run"], []):
+        result = call("import_users", "-", *options, stdin="\n".join(lines))
+        assert result.code == code, result.err
+        messages.append([line for line in result.err.splitlines() if line.startswith("line ")])
+    assert messages[0] == messages[1]
+    return messages[0]
+
+
+def get_week(client):
+    intervals = client.get(f"/users/{IDA}/availability").json()["intervals"]
+    return [f"{item['day'][:3]} {item['start']}-{item['end']}" for item in intervals]
+
+
+def build_json(**fields):
+    return json.dumps({"email": IDA, "name": "Ida Holm", **fields})
+
+
+def test_later_week_wins_with_a_warning_that_names_both_lines(client):
+    weeks = ["Mon 9-12", "", "Monday 09:00-12:00", "Tue 13-17", "Mon 9-12"]
+
+    first, second = import_lines("Name,Email,Intervals", *(f"Ida Holm,{IDA},{week}" for week in weeks))
+
+    assert first.startswith(f"line 5: warning: This replaces the week that line 4 gives for {IDA}.")
+    assert second.startswith("line 6: warning: This replaces the week that line 5 gives")
+    assert '"Mon-Fri 9:00-17:00; Sat 10:00-12:00"' in first
+    assert get_week(client) == ["mon 09:00-12:00"]
+
+
+def test_replaced_week_is_noticed_in_another_batch_and_under_a_second_address():
+    others = [f"User {number},user{number}@example.org,Fri 9-{10 + number % 9}" for number in range(BATCH_SIZE)]
+
+    [warning] = import_lines(
+        "Name,Email,Intervals", f"Ida,{IDA},Mon 9-12", *others, f"Ida,new@example.org; {IDA.upper()},Tue 9-12"
+    )
+
+    assert warning.startswith(f"line {BATCH_SIZE + 3}: warning: This replaces the week that line 2 gives for {IDA}.")
+
+
+def test_weeks_whose_bitmasks_have_the_same_hash_are_told_apart():
+    """Python's hash of an integer repeats every 61 bits."""
+    assert len(import_lines("Name,Email,Intervals", f"Ida,{IDA},Mon 06:00-07:00", f"Ida,{IDA},Mon 21:15-22:15")) == 1
+
+
+def test_rejected_row_replaces_no_week(client):
+    [error] = import_lines("Name,Email,Intervals", f"Ida,{IDA},Mon 9-12", f"Ole,{IDA},Tue 9-12", code=1)
+
+    assert ("another name" in error, get_week(client)) == (True, ["mon 09:00-12:00"])
+
+
+MONDAY = {"intervals": [{"day": "monday", "start": "09:00", "end": "12:00"}]}
+
+
+@pytest.mark.parametrize(
+    ("field", "first", "second", "label"),
+    [
+        ("availability", MONDAY, {"intervals": []}, "the week"),
+        ("overrides", {"2030-12-24": "007000"}, {"2030-12-31": "007000"}, "the overrides"),
+        ("calendars", {"a": {"intervals": [[32000000, 32000060]]}}, {"a": {"intervals": []}}, "the calendar 'a'"),
+    ],
+)
+def test_later_json_object_replaces_hours_with_a_warning(field, first, second, label):
+    unrelated = build_json(calendars={"other": {"intervals": []}})
+
+    [warning] = import_lines(*[build_json(**{field: first})] * 2, unrelated, build_json(**{field: second}))
+
+    assert warning.startswith(f"line 4: warning: This replaces {label} that line 2 gives for {IDA}.")
+    assert "one object" in warning
+
+
+def test_order_of_equal_overrides_does_not_matter():
+    days = ["2030-12-24", "2030-12-31"]
+
+    assert import_lines(*(build_json(overrides=dict.fromkeys(order, "007000")) for order in (days, days[::-1]))) == []
