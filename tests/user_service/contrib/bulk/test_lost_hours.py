@@ -86,3 +86,55 @@ def test_order_of_equal_overrides_does_not_matter():
     days = ["2030-12-24", "2030-12-31"]
 
     assert import_lines(*(build_json(overrides=dict.fromkeys(order, "007000")) for order in (days, days[::-1]))) == []
+
+
+@pytest.mark.parametrize("header", ["Intervals", "Availability"])
+@pytest.mark.parametrize("separator", ",;")
+@pytest.mark.parametrize(
+    ("rest", "lost"),
+    [
+        (" Wed off,,", "Wed off"),
+        (" 13-17,,", "13-17"),
+        (" 1-5,0123,", "1-5"),
+        (" Tue, Wed 13-17,,", "Tue"),
+        (" except Wednesdays,,", "except Wednesdays"),
+        # Rows that omit their empty cells are no wider than the header.
+        (" Wed off", "Wed off"),
+        (" 13:00-17:00", "13:00-17:00"),
+        (" Tue, Wed 13-17", "Wed 13-17"),
+        (" 13-17, Fri 9-12", "Fri 9-12"),
+    ],
+)
+def test_week_that_is_cut_at_the_separator_gets_a_warning(client, header, separator, rest, lost):
+    file = f"Name,Email,{header},Phone,Room\nIda Holm,{IDA},Mon 9-12,{rest}"
+
+    [warning] = import_lines(file.replace(",", separator))
+
+    assert warning.startswith(f"line 2: warning: {lost!r} is not imported")
+    assert ("quotes" in warning, get_week(client)) == (True, ["mon 09:00-12:00"])
+
+
+@pytest.mark.parametrize("end", ["", ","])
+@pytest.mark.parametrize("cell", ["10-12", "1-5", "1.10 – 1.12", "Room 10-12", "+46 8 10-12", "none", "de", "Sun", ""])
+def test_other_cell_of_a_well_formed_row_gets_no_warning(cell, end):
+    assert import_lines(f"Name,Email,Intervals,Room{end}", f'Ida Holm,{IDA},"Mon 9-12, 13-17",{cell}{end}') == []
+
+
+@pytest.mark.parametrize("cells", ["555-0123,10-12", "Sales,", ",10-12"])
+def test_separator_at_the_end_of_a_row_gets_no_warning(cells):
+    assert import_lines("Name,Email,Intervals,Phone,Room", f"Ida Holm,{IDA},Mon 9-12,{cells},") == []
+
+
+def test_last_column_without_a_header_is_told_to_get_one():
+    row = f"Ida Holm,{IDA},9,12,13,17"
+
+    [error] = import_lines("Name,Email,Monday,,Sunday,", row, code=1)
+
+    assert error == "line 2: Column 6 has no header. Add one, or move '17' into the column that it belongs to."
+    assert import_lines("Name,Email,Monday,,Sunday,Until", row) == []
+
+
+def test_row_that_is_wider_than_a_header_with_an_empty_end_is_told_to_use_quotes():
+    [error] = import_lines("Name,Email,Intervals,", f"Ida Holm,{IDA},Mon 9-12, 13-17,", code=1)
+
+    assert "Put quotes" in error

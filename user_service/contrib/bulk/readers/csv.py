@@ -17,7 +17,8 @@ from user_service.contrib.bulk.readers.columns import Column
 from user_service.contrib.bulk.readers.headers import Role, is_secondary
 from user_service.contrib.bulk.readers.layout import Layout, select_layout
 from user_service.contrib.bulk.readers.rows import ParsedRow, build_error_row, skip_if_without_email, validate_row
-from user_service.contrib.bulk.readers.table import Table, iter_tables
+from user_service.contrib.bulk.readers.stray_hours import find_stray_hours
+from user_service.contrib.bulk.readers.table import CSVRow, Table, iter_tables
 from user_service.contrib.bulk.readers.values import extract_emails, normalize_name, validate_decoded
 from user_service.contrib.bulk.serializers import OptionalNameImportSerializer
 from user_service.ical.tzid import has_unknown_city, resolve_timezone
@@ -74,7 +75,7 @@ def _read_table(table: Table, layout: Layout) -> Iterator[ImportRow]:
         if csv_row.may_be_heading and csv_row.follows_empty_row:
             yield ImportRow(csv_row.line, warnings=[f"{max(csv_row.cells)!r} is skipped as a heading."])
             continue
-        parse = partial(_parse_row, layout, csv_row.cells)
+        parse = partial(_parse_row, layout, table.header, csv_row)
         row = validate_row(csv_row.line, serializer, parse)
         if row.errors and "availability" in layout.fields:
             # Unlike "Intervals", this header often has free text below it, which should not cost a user.
@@ -84,16 +85,25 @@ def _read_table(table: Table, layout: Layout) -> Iterator[ImportRow]:
         yield skip_if_without_email(row) if is_address_book else row
 
 
-def _parse_row(layout: Layout, cells: list[str], *, skips_availability: bool = False) -> ParsedRow:
-    """Convert a row to serializer data. Raise ParseError, ValidationError or UnicodeEncodeError."""
-    if not cells:
+def _validate_cells(header: CSVRow, row: CSVRow) -> None:
+    if not row.cells:
         raise ParseError("This row has unbalanced quotes, or a cell that is too long. The rest of the file is skipped.")
-    if len(cells) > len(layout.columns):
+    if len(row.cells) <= len(header.cells):
+        return
+    if row.width > header.width:
         raise ParseError(
-            f"This row has {len(cells)} cells, but the header has {len(layout.columns)}. "
+            f"This row has {row.width} cells, but the header has {header.width}. "
             "Put quotes around cells that contain the separator."
         )
-    cells = cells + [""] * (len(layout.columns) - len(cells))
+    raise ParseError(
+        f"Column {len(row.cells)} has no header. Add one, or move {row.cells[-1]!r} into the column that it belongs to."
+    )
+
+
+def _parse_row(layout: Layout, header: CSVRow, row: CSVRow, *, skips_availability: bool = False) -> ParsedRow:
+    """Convert a row to serializer data. Raise ParseError, ValidationError or UnicodeEncodeError."""
+    _validate_cells(header, row)
+    cells = row.cells + [""] * (len(layout.columns) - len(row.cells))
     data: dict[str, Any] = {kind: cells[column.index] for kind, column in layout.fields.items() if cells[column.index]}
     availability = data.pop("availability", "")
 
@@ -120,6 +130,12 @@ def _parse_row(layout: Layout, cells: list[str], *, skips_availability: bool = F
         data["availability"] = {"intervals": _parse_intervals(intervals, warnings)}
         if availability and not data["availability"]["intervals"]:  # a remark such as "Fridays off" is not a week
             raise ValidationError({"intervals": [f"{availability!r} has no times."]})
+    week_column = layout.fields.get("intervals") or layout.fields.get("availability")
+    if week_column and (stray := find_stray_hours(row.cells[week_column.index + 1 :], row.width - header.width)):
+        warnings.append(
+            f"{stray!r} is not imported, because it is outside the column {week_column.header.text!r}. "
+            "If it belongs there, write the whole week in one cell, with quotes around it."
+        )
     return ParsedRow(data, emails[1:], warnings)
 
 

@@ -25,10 +25,14 @@ _NO_HEADER_MESSAGE = (
 
 
 class CSVRow(NamedTuple):
-    """A row and the number of its first line. `cells` omits empty cells at the end, and is empty after bad quotes."""
+    """A row and the number of its first line.
+
+    `cells` omits empty cells at the end, and is empty after bad quotes. `width` counts all cells.
+    """
 
     line: int
     cells: list[str]
+    width: int
     follows_empty_row: bool
 
     @property
@@ -152,10 +156,11 @@ def _iter_rows(lines: Iterable[str], delimiter: str, skips_space: bool, first_li
         except StopIteration:
             return
         except csv.Error:
-            yield CSVRow(line_number, [], follows_empty_row)
+            yield CSVRow(line_number, [], 0, follows_empty_row)
             continue
+        width = len(cells)
         while cells and not cells[-1]:
             cells.pop()
         if cells:
-            yield CSVRow(line_number, cells, follows_empty_row)
+            yield CSVRow(line_number, cells, width, follows_empty_row)
         follows_empty_row = not cells

@@ -1,0 +1,33 @@
+"""Find the rest of a week that a CSV separator has cut off, because its cell has no quotes."""
+
+import re
+from collections.abc import Sequence
+
+from common.domain.week import DAYS
+from user_service.timeparse import AmbiguousRangeError
+from user_service.timeparse.parts import parse_parts
+
+_DAY_NAMES = "|".join(name for day in DAYS for name in (day, day[:3]))
+_DAY_OR_RANGE = re.compile(rf"\b(?:{_DAY_NAMES})s?\b|^[\d.]{{1,5}} ?[-–] ?\d\d?(?![\d-])", re.IGNORECASE)
+_NUMBER = re.compile(r"[\d\s.+()/–-]*")  # of a phone or a room
+
+
+def find_stray_hours(cells: Sequence[str], surplus: int) -> str | None:
+    """Return the first of the cells after a week that continues it.
+
+    `surplus` is the number of cells that the row has more than its header. That many may be parts of the week, so
+    they need less evidence: elsewhere, `10-12` is a number.
+    """
+    for index, cell in enumerate(cells):
+        if index < surplus and _DAY_OR_RANGE.search(cell):
+            return cell
+        if _NUMBER.fullmatch(cell):
+            continue
+        try:
+            if any(part.range or (part.days and part.is_off) for part in parse_parts(cell)):
+                return cell
+        except AmbiguousRangeError:
+            return cell
+        except ValueError:  # the content of another column
+            return None
+    return None
