@@ -18,6 +18,7 @@ from rest_framework.reverse import preserve_builtin_query_params
 from rest_framework.settings import api_settings
 
 from common.api.curl import add_query, build_curl_command
+from common.api.etags import add_variant
 from common.api.exceptions import PROBLEM_MEDIA_TYPE, is_problem_document
 from common.api.forms import (
     FormBody,
@@ -92,7 +93,10 @@ class BrowsableAPIRenderer(renderers.BrowsableAPIRenderer):
         keeps_input = is_repeatable or is_problem_document(data)
         self.kept_body = get_body(request, view) if keeps_input else None
         self.kept_text = view.raw_text if keeps_input else ""
-        return super().render(None if self.awaits_input else data, accepted_media_type, renderer_context)
+        page = super().render(None if self.awaits_input else data, accepted_media_type, renderer_context)
+        if etag := response.get("ETag"):  # only now, because the page prints the headers that an API client gets
+            response["ETag"] = add_variant(etag, "html")
+        return page
 
     def _redirect_to_clean_query(self, view: "ServiceView", request: Request, response: Response) -> bool:
         """Make the response a redirect if the query form sent empty fields or unsplit lists. Return whether it did."""

@@ -229,3 +229,13 @@ def test_format_menu_works(system: System, ann: str, open_page: OpenPage) -> Non
     page.get_by_role("link", name="json", exact=True).click()
 
     expect(page).to_have_url(f"{system.users}{ann}?format=json")
+
+
+def test_script_gets_json_after_a_look_at_the_page(tab, system, ann):
+    tab.open(system.users + ann)
+    script = "fetch(location, { headers: { Accept: 'application/json' } }).then((response) => response.text())"
+
+    assert tab.evaluate(script) == requests.get(system.users + ann, timeout=30).text
+
+    tab.open(system.users + ann)
+    tab.wait_for("//b[.='ETag:']")

@@ -11,6 +11,7 @@ from rest_framework.request import Request
 from rest_framework.response import Response
 
 from common import ical
+from common.api.etags import add_variant
 from common.api.exceptions import UnknownEvent
 from common.api.schema import ETAG_HEADER, no_content, with_etag
 from common.api.views import ServiceView
@@ -95,7 +96,7 @@ class EventDetailView(OrganizerView):
             except UnknownEvent:
                 is_feed = request.accepted_renderer.format == ical.FORMAT
                 if is_feed and (canceled := store.get_canceled_meeting(event_id)):
-                    return _render_feed(build_canceled_feed(canceled), event_id)
+                    return _render_feed(build_canceled_feed(canceled), event_id, etag='"canceled"')
                 raise
 
     @extend_schema(operation_id="update_event", responses=EventSerializer)
@@ -132,14 +133,15 @@ class EventDetailView(OrganizerView):
     def render_event(self, aggregate: EventAggregate) -> Response:
         if self.request.accepted_renderer.format != ical.FORMAT:
             return super().render_event(aggregate)
-        calendar = build_event_feed(aggregate, build_event_url(aggregate.event, self.request), timezone.now())
-        return _render_feed(calendar, aggregate.event.id)
+        now = timezone.now()
+        calendar = build_event_feed(aggregate, build_event_url(aggregate.event, self.request), now)
+        return _render_feed(calendar, aggregate.event.id, aggregate.etag(now))
 
 
-def _render_feed(calendar: Calendar, event_id: str) -> Response:
+def _render_feed(calendar: Calendar, event_id: str, etag: str) -> Response:
     response = ical.calendar_response(calendar, event_id)
     # Hash the content: the entry of an unscheduled event moves to the next date without a new revision.
-    response["ETag"] = f'"{hashlib.blake2b(response.data, digest_size=8).hexdigest()}"'
+    response["ETag"] = add_variant(etag, hashlib.blake2b(response.data, digest_size=8).hexdigest())
     return response
 
 
