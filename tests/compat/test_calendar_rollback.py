@@ -9,7 +9,7 @@ import requests
 from cryptography.fernet import Fernet
 
 from tests.support import factories
-from tests.support.caldav_servers import PASSWORD, USERNAME, Radicale
+from tests.support.caldav_servers import PASSWORD, USERNAME, Xandikos
 from tests.support.calendar_api import NINE, calendar, event, interval
 from tests.support.commands import command, run
 from tests.support.releases import PREVIOUS_RELEASE, OldService, unpack_release
@@ -85,17 +85,11 @@ def test_previous_release_finishes_a_caldav_calendar_that_this_one_has_left_unfi
     env = {"CALENDAR_KEYS": Fernet.generate_key().decode(), "CALENDAR_PRIVATE_NETWORKS": f"{HOST}/32"}
     with (
         Redis(tmp_path) as redis,
-        Radicale() as radicale,
+        Xandikos() as server,
         StubServer() as proxy,
         OldService(source, "user-service", REDIS_URL=redis.url, **env) as old,
     ):
-
-        def forward(connection):
-            request = proxy.received[-1]
-            method, path, _ = request.line.split()
-            headers = {"Depth": request.headers["Depth"]}
-            response = radicale.session.request(method, radicale.url + path, data=request.body, headers=headers)
-            respond_with(response.content, f"{response.status_code} {response.reason}", "application/xml")(connection)
+        forward = server.forward_from(proxy)
 
         def drop_rdate_query(connection):
             (close_connection if b"RDATE" in proxy.received[-1].body else forward)(connection)
@@ -109,11 +103,11 @@ def test_previous_release_finishes_a_caldav_calendar_that_this_one_has_left_unfi
             is_sent = any(b"RDATE" in request.body for request in proxy.received)
             return is_sent, account["busy_count"], len(account["missing"])
 
-        radicale.add_calendar("own")
-        radicale.put("own", "1", *(line for line in event(0, 1) if line.startswith("DT")))
+        server.add_calendar("own")
+        server.put("own", "1", *(line for line in event(0, 1) if line.startswith("DT")))
         factories.create_user(old.url, "ann", *factories.ALWAYS)
         work = f"{old.url}/users/{ANN}/calendars/work"
-        login = {"url": proxy.url + radicale.home, "username": USERNAME, "password": PASSWORD}
+        login = {"url": f"{proxy.url}{server.home}own/", "username": USERNAME, "password": PASSWORD}
         assert requests.put(work, json={"kind": "caldav", **login}, timeout=30).ok
 
         assert sync(ROOT, drop_rdate_query) == (True, 1, 1)

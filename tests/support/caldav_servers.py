@@ -24,6 +24,7 @@ from urllib3.util import Retry
 
 from tests.support import debian
 from tests.support.servers import HOST, Server, free_port
+from tests.support.stub_server import Behavior, StubServer, respond_with
 
 USERNAME = "ann"
 PASSWORD = "sécret"
@@ -70,6 +71,18 @@ class CalDAVServer(Server):
     def delete(self, calendar: str, uid: str) -> None:
         """Delete an event."""
         assert self.session.delete(f"{self.url}{self.home}{calendar}/{uid}.ics").ok
+
+    def forward_from(self, proxy: StubServer) -> Behavior:
+        """Return the behavior with which a stub passes its requests on to this server."""
+
+        def forward(connection):
+            request = proxy.received[-1]
+            method, path, _ = request.line.split()
+            headers = {name: request.headers[name] for name in ("Depth", "Content-Type")}
+            response = self.session.request(method, self.url + path, data=request.body, headers=headers)
+            respond_with(response.content, f"{response.status_code} {response.reason}", "application/xml")(connection)
+
+        return forward
 
     def close(self) -> None:
         self.session.close()

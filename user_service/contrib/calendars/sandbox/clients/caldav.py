@@ -25,6 +25,7 @@ from user_service.contrib.calendars.sandbox.clients.caldav_events import (
     fetch_calendar,
     fetch_missed_series,
     is_matched_by_recurrence,
+    may_miss_series,
 )
 from user_service.contrib.calendars.sandbox.clients.http import (
     Credentials,
@@ -217,6 +218,8 @@ class _AccountDownloader:
                 self._leave_unfinished(url)
                 self._fetcher.remaining_bytes = remaining_bytes  # only what is kept counts against the limit
                 continue
+            if not may_miss_series(calendars[url]):
+                continue
             if self._previous_versions.get(url) == version + _UNFINISHED and not self._has_unanswered_query:
                 self._add_missed_series(url, self.events[url], "RDATE")
             else:
@@ -232,7 +235,7 @@ class _AccountDownloader:
         events = fetch_calendar(self._fetcher, url, properties, self._days)
         if not self.expands_recurrences:
             self.expands_recurrences = any(is_matched_by_recurrence(event, self._days) for event in events.values())
-        if not self.expands_recurrences:
+        if not self.expands_recurrences and may_miss_series(properties):
             self._add_missed_series(url, events, "RRULE")
             # The deadline may have cut that query short. Fail, so that the next sync starts with this calendar.
             if self._fetcher.is_past_deadline and url != self._first_url:

@@ -25,6 +25,7 @@ MULTIGET_BATCH_SIZE = 200
 
 # How servers reject a query that they do not support.
 _UNSUPPORTED_QUERY_STATUSES = set(range(400, 502)) - {HTTPStatus.TOO_MANY_REQUESTS}
+_RADICALE_SYNC_PREFIX = "http://radicale.org/ns/sync/"
 
 _PROPFIND_MEMBERS = f"<propfind {NAMESPACES}><prop><getetag/></prop></propfind>"
 _FREE_BUSY_QUERY = f"<C:free-busy-query {NAMESPACES}>{{time_range}}</C:free-busy-query>"
@@ -60,6 +61,15 @@ def fetch_calendar(fetcher: Fetcher, url: str, properties: Properties, days: ran
     if events and not any(events.values()):
         raise RetryableSyncError(f"{parse_url(url).host} returned only a part of a calendar.")
     return {path: event or _UNREADABLE_EVENT for path, event in events.items()}
+
+
+def may_miss_series(properties: Properties) -> bool:
+    """Return whether a calendar needs `fetch_missed_series`.
+
+    Radicale's time-range query finds every series. For any other query, it parses all past events, and times out.
+    """
+    sync_token = properties.get(f"{DAV}sync-token")
+    return sync_token is None or not (sync_token.text or "").startswith(_RADICALE_SYNC_PREFIX)
 
 
 def fetch_missed_series(fetcher: Fetcher, url: str, fetched: Collection[str], rule_property: str) -> dict[str, bytes]:

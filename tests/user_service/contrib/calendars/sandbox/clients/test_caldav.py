@@ -162,6 +162,26 @@ def test_wrong_password_is_rejected() -> None:
             assert str(exc_info.value) == "127.0.0.1 does not accept this username and password."
 
 
+def test_radicale_finds_old_series_with_one_query_and_mends_an_unfinished_calendar() -> None:
+    """Radicale parses every past event for a query without a time range."""
+    long_ago = ("DTSTART:20200107T090000Z", "DURATION:PT1H")
+    with Radicale() as radicale, StubServer() as proxy:
+        proxy.behave = radicale.forward_from(proxy)
+        radicale.add_calendar("work")
+        radicale.put("work", "past", *long_ago)
+        radicale.put("work", "rule", *long_ago, "RRULE:FREQ=WEEKLY")
+        radicale.put("work", "dates", *long_ago, "RDATE:20270302T090000Z")
+        url = proxy.url + radicale.home
+        state = fetch(url).state
+        proxy.received.clear()
+
+        mended = fetch(url, state | {"seen": {path: f"{version}?" for path, version in state["seen"].items()}})
+
+        assert (len(fetched_events(mended)), mended.errors, mended.state) == (2, {}, state)
+        assert is_unchanged(fetch(url, mended.state))
+        assert [request.line.split()[0] for request in proxy.received] == ["PROPFIND", "REPORT", "PROPFIND"]
+
+
 def principal(href: str = "/ann/") -> Behavior:
     return multistatus(response("/", f"<current-user-principal><href>{href}</href></current-user-principal>"))
 
