@@ -242,11 +242,11 @@ def _get_last_known_names(calendar: Calendar, sync_state: SyncState, user: User)
 def _fetch_caldav_account(
     calendar: Calendar, credentials: CalendarCredentials, sync_state: SyncState, user: User, start: int, end: int
 ) -> tuple[caldav.AccountResult, list[bytes]]:
-    # All-day events depend on the user's time zone, so a new one invalidates the state.
-    caldav_state = sync_state.caldav_state if sync_state.timezone == user.timezone else None
-    # After a sync by an earlier release, or with other time zone rules, fetch unchanged calendars too.
-    if calendar.packed_appointments is None or calendar.digest != RULES_VERSION:
-        caldav_state = caldav_state and caldav.without_versions(caldav_state)
+    caldav_state = sync_state.caldav_state or {}
+    # Fetch unchanged calendars too after a sync by an earlier release, with other time zone rules, or in another time
+    # zone of the user, on which all-day events depend.
+    if calendar.packed_appointments is None or calendar.digest != RULES_VERSION or sync_state.timezone != user.timezone:
+        caldav_state = caldav.without_versions(caldav_state)
     return run_in_sandbox(
         caldav.CALDAV_TIMEOUT_SECONDS,
         RetryableSyncError,
@@ -254,7 +254,7 @@ def _fetch_caldav_account(
         get_network_policy(),
         credentials["url"],
         http.Credentials(credentials["username"], credentials["password"]),
-        caldav_state or {},
+        caldav_state,
         range(start // DAY_MINUTES, math.ceil(end / DAY_MINUTES)),
         credentials.get("calendars", []),
     )

@@ -1,6 +1,7 @@
 """What Ann has chosen in a CalDAV account either counts, or she is told."""
 
 import re
+from datetime import timedelta
 from html import unescape
 
 import pytest
@@ -10,6 +11,7 @@ from django.test import Client
 from tests.support.caldav_servers import PASSWORD, USERNAME, Radicale
 from tests.support.calendar_api import (
     CALENDARS,
+    NINE,
     WORK,
     busy,
     event,
@@ -174,6 +176,32 @@ def test_account_without_a_selection_misses_no_deleted_calendar(client, server):
     server.delete_calendar("team")
 
     assert (sync_again(client)["missing"], busy(client), get_warnings(client)) == ([], busy_in("own", "sport"), set())
+
+
+@pytest.mark.parametrize("changes", [{"name": "Anna"}, {"timezone": "Asia/Tokyo"}], ids=["same zone", "new zone"])
+def test_calendar_with_its_own_url_fails_and_keeps_its_times_until_it_returns(client, server, changes):
+    put(client, WORK, server.build_account() | {"url": server.get_url("team")})
+    sync_due()
+    server.delete_calendar("team")
+    assert client.patch("/users/ann@example.org", changes, format="json").status_code == 200
+
+    for _ in range(2):
+        work = sync_again(client)
+        assert (work["state"], work["reason"]) == ("failing", "127.0.0.1 has nothing at this address.")
+        assert (busy(client), get_warnings(client)) == (busy_in("team"), {"stale"})
+
+    server.create("team")
+    assert (sync_again(client)["state"], busy(client), get_warnings(client)) == ("ok", busy_in("team"), set())
+
+
+def test_all_day_event_of_an_unchanged_calendar_follows_a_new_time_zone(client, server):
+    server.put("own", "2", f"DTSTART;VALUE=DATE:{NINE + timedelta(days=5):%Y%m%d}")
+    sync_again(client)
+
+    client.patch("/users/ann@example.org", {"timezone": "Asia/Tokyo"}, format="json")
+    sync_again(client)
+
+    assert busy(client)[-1]["start"].endswith("T15:00:00Z")
 
 
 def change_password(password, **fields):

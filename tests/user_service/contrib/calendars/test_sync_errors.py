@@ -390,6 +390,64 @@ def test_caldav_error_is_reported_and_recovers(client: APIClient, dav: DAV) -> N
         assert (after["state"], after["missing"], len(busy(client)), get_warnings(client)) == ("ok", [], 3, set())
 
 
+def select_both(client, dav):
+    account = {"kind": "caldav", "url": dav.url, "username": USERNAME, "password": PASSWORD}
+    put(client, WORK, account | {"calendars": [f"{dav.url}/ann/{name}/" for name in dav.listed]})
+
+
+FORBIDDEN = respond_with(b"", "403 Forbidden")
+LOGIN_PAGE = respond_with(b"<html>", "200 OK", "text/html")
+PRINCIPAL = multistatus(response("/", link("current-user-principal", "/ann/")))
+
+
+@pytest.mark.parametrize("was_synced", [True, False])
+@pytest.mark.parametrize(
+    ("root", "home", "reason"),
+    [
+        (FORBIDDEN, FORBIDDEN, "denies access to this address."),
+        (None, FORBIDDEN, "denies access to this address."),
+        (PRINCIPAL, FORBIDDEN, "denies access to this address."),
+        (LOGIN_PAGE, LOGIN_PAGE, "did not answer as a CalDAV server does."),
+    ],
+    ids=["whole server", "home", "principal", "login page"],
+)
+def test_selected_calendars_are_not_missing_unless_a_list_has_arrived(client, dav, was_synced, root, home, reason):
+    select_both(client, dav)
+    if was_synced:
+        sync_due()
+
+    with (
+        override_route(dav, "PROPFIND /", root or dav.routes["PROPFIND /"]),
+        override_route(dav, "PROPFIND /ann/", home),
+    ):
+        during = sync_again(client)
+
+    assert (during["state"], during["missing"], len(busy(client))) == ("failing", [], 3)
+    assert during["reason"].endswith(reason if was_synced or not root else "shows no calendars of this user.")
+    assert "deselect it" not in Client().get("/week/ann@example.org/calendars").text
+    assert (sync_again(client)["state"], get_warnings(client)) == ("ok", set())
+
+
+def test_calendars_of_a_moved_home_can_be_chosen(client, dav):
+    select_both(client, dav)
+    sync_due()
+    dav.routes = {
+        "PROPFIND /": multistatus(response("/", link("C:calendar-home-set", "/new/"))),
+        "PROPFIND /new/": multistatus(response("/new/work/", properties())),
+    }
+
+    assert [item["name"] for item in sync_again(client)["missing"]] == ["Work", "Team"]
+    assert "/new/work/" in Client().get("/week/ann@example.org/calendars?choose=work").text
+
+
+def test_account_fails_if_none_of_its_calendars_can_be_parsed(client, dav):
+    for name, state, warnings in (("team", "ok", {"partial"}), ("work", "failing", {"stale"})):
+        dav.listed[name] = response(f"/ann/{name}/", properties(version="2"))
+        dav.routes[f"REPORT /ann/{name}/"] = multistatus(response("/1.ics", "<C:calendar-data>x</C:calendar-data>"))
+
+        assert (sync_again(client)["state"], get_warnings(client), len(busy(client))) == (state, warnings, 3)
+
+
 def test_calendar_that_a_caldav_server_cannot_describe_is_not_gone(client: APIClient, dav: DAV) -> None:
     original = dav.listed["team"]
     dav.listed["team"] = "<response><href>/ann/team/</href><status>HTTP/1.1 500 Oops</status></response>"

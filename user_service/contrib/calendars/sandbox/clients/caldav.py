@@ -17,6 +17,8 @@ from user_service.contrib.calendars.models import MAX_SELECTED_CALENDARS
 from user_service.contrib.calendars.sandbox.clients.caldav_discovery import (
     Location,
     RemoteCalendar,
+    ResourceNotFound,
+    contains_any,
     discover_locations,
     list_calendars,
 )
@@ -37,7 +39,6 @@ from user_service.contrib.calendars.sandbox.clients.http import (
 )
 from user_service.contrib.calendars.sandbox.clients.webdav import DAV, Properties, normalize_path
 from user_service.contrib.calendars.sandbox.exceptions import (
-    SELECTION_GONE,
     RetryableSyncError,
     SerializedError,
     SyncError,
@@ -300,18 +301,22 @@ def find_calendars(
     """Return the first location that has a selected calendar, and all its calendars by URL. Raise SyncError.
 
     If all `selected_paths` are gone, return the location with the most calendars, so that the user can select others.
+    Only a list proves that they are gone: one with other calendars, or the empty one of their home.
     """
     synced_urls = previous.versions if previous else ()
     alternatives = []
+    # Retryable, because a failing server may temporarily list no calendars.
+    error = RetryableSyncError(f"{parse_url(url).host} shows no calendars of this user.")
     for location in discover_locations(fetcher, url, previous.location if previous else None):
-        calendars = list_calendars(fetcher, location, synced_urls, selected_paths)
+        try:
+            calendars = list_calendars(fetcher, location, synced_urls, selected_paths)
+        except ResourceNotFound as exc:
+            error = exc
+            continue
         if any(calendar.is_selected for calendar in calendars.values()):
             return location, calendars
-        alternatives.append((location, calendars))
+        if calendars or any(contains_any(home, selected_paths) for home in location.urls + location.shared_urls):
+            alternatives.append((location, calendars))
     if selected_paths and alternatives:
         return max(alternatives, key=lambda alternative: len(alternative[1]))
-    # Retryable, because a failing server may temporarily list no calendars.
-    host = parse_url(url).host
-    if selected_paths:
-        raise RetryableSyncError(SELECTION_GONE.format(server=host))
-    raise RetryableSyncError(f"{host} shows no calendars of this user.")
+    raise error

@@ -2,7 +2,6 @@
 
 from collections.abc import Collection, Iterator
 from dataclasses import dataclass, field
-from http import HTTPStatus
 from typing import NamedTuple
 from urllib.parse import unquote, urljoin
 
@@ -18,13 +17,13 @@ from user_service.contrib.calendars.sandbox.clients.webdav import (
     has_element,
     normalize_path,
 )
-from user_service.contrib.calendars.sandbox.exceptions import RetryableSyncError
+from user_service.contrib.calendars.sandbox.exceptions import RetryableSyncError, SyncError
 
 MAX_HREFS = 20  # per property
 WELL_KNOWN_PATH = "/.well-known/caldav"
 
-# After one of these statuses, discovery tries the next URL.
-_NOT_FOUND_STATUSES = (400, 403, 404, 405, 410, 501)
+# After one of these statuses, discovery tries the next URL. A 200 instead of a 207 comes from an ordinary web page.
+_NOT_FOUND_STATUSES = (200, 400, 403, 404, 405, 410, 501)
 
 _PROPFIND_RESOURCE = f"""<propfind {NAMESPACES}><prop>
 <current-user-principal/><C:calendar-home-set/><C:calendar-user-address-set/><owner/><resourcetype/>
@@ -34,6 +33,10 @@ _PROPFIND_CALENDARS = f"""<propfind {NAMESPACES}><prop>
 <displayname/><resourcetype/><supported-report-set/><sync-token/><S:getctag/>
 <C:supported-calendar-component-set/><C:schedule-calendar-transp/>
 </prop></propfind>"""
+
+
+class ResourceNotFound(RetryableSyncError):  # noqa: N818
+    """A URL is no WebDAV resource, or the server does not show it to this user."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -60,7 +63,10 @@ class RemoteCalendar(NamedTuple):
 
 
 def discover_locations(fetcher: Fetcher, url: str, previous: Location | None) -> Iterator[Location]:
-    """Yield candidate locations: the previous one, then those discovered from `url` (RFC 6764, section 6)."""
+    """Yield candidate locations: the previous one, then those discovered from `url` (RFC 6764, section 6).
+
+    A single calendar can move, but is never replaced by a home, whose calendars the user has not asked for.
+    """
     if previous:
         for home in previous.urls + previous.shared_urls:
             fetcher.trust(home)
@@ -69,6 +75,15 @@ def discover_locations(fetcher: Fetcher, url: str, previous: Location | None) ->
     candidates = [urljoin(url, WELL_KNOWN_PATH), urljoin(url, "/")]
     if url not in candidates:
         candidates.insert(0, url)
+    if previous and previous.is_calendar:
+        resource = fetch_resource(fetcher, candidates[0])
+        if resource and _is_calendar(resource.properties):
+            yield Location([resource.url], is_calendar=True)
+    else:
+        yield from _discover_from(fetcher, candidates)
+
+
+def _discover_from(fetcher: Fetcher, candidates: list[str]) -> Iterator[Location]:
     fallback_urls = []
     for candidate in candidates:
         resource = fetch_resource(fetcher, candidate)
@@ -134,14 +149,23 @@ def list_calendars(
 
     Without `selected_paths`, the user's own calendars are selected, except transparent ones (RFC 6638, section 9.1). A
     calendar in `synced_urls` is returned even if the server temporarily omits its resource type.
+
+    Raises:
+        ResourceNotFound: No selected calendar is listed, and a list that should have one has not arrived.
+        SyncError: Another request has failed.
     """
     calendars = {}
+    not_found = None
     for home in location.urls + location.shared_urls:
         is_own_home = home in location.urls
         try:
             resources = _propfind(fetcher, home, 0 if location.is_calendar else 1, _PROPFIND_CALENDARS)
+        except ResourceNotFound as exc:
+            if contains_any(home, selected_paths) or (is_own_home and not selected_paths):
+                not_found = exc
+            continue
         except RetryableSyncError:
-            if is_own_home or any(path.startswith(normalize_path(home)) for path in selected_paths):
+            if is_own_home or contains_any(home, selected_paths):
                 raise
             continue
         for url, _, properties in resources:
@@ -154,7 +178,14 @@ def list_calendars(
                 is_transparent = has_element(properties, f"{CALDAV}schedule-calendar-transp", f"{CALDAV}transparent")
                 is_selected = location.is_calendar or (is_own_home and not is_transparent)
             calendars[url] = RemoteCalendar(properties, is_selected)
+    if not_found and not any(calendar.is_selected for calendar in calendars.values()):
+        raise not_found
     return calendars
+
+
+def contains_any(url: str, paths: Collection[str]) -> bool:
+    """Return whether one of these normalized paths is that of a collection, or of one of its members."""
+    return any(normalize_path(url) in (path, path.rpartition("/")[0]) for path in paths)
 
 
 def fetch_resource(fetcher: Fetcher, url: str) -> Resource | None:
@@ -162,15 +193,20 @@ def fetch_resource(fetcher: Fetcher, url: str) -> Resource | None:
 
     A request with depth 0 has one response (RFC 4918, section 9.1). Its URL may be spelled differently from `url`.
     """
-    return next(iter(_propfind(fetcher, url, 0, _PROPFIND_RESOURCE)), None)
+    try:
+        return next(iter(_propfind(fetcher, url, 0, _PROPFIND_RESOURCE)), None)
+    except ResourceNotFound:
+        return None
 
 
 def _propfind(fetcher: Fetcher, url: str, depth: int, body: str) -> list[Resource]:
     response = webdav.send_request(fetcher, "PROPFIND", url, depth, body)
-    # A WebDAV resource responds with 207, so a 200 comes from an ordinary web page.
-    if response.status in _NOT_FOUND_STATUSES or response.status == HTTPStatus.OK:
-        return []
-    return webdav.parse_multistatus(response)
+    try:
+        return webdav.parse_multistatus(response)
+    except SyncError as exc:
+        if response.status in _NOT_FOUND_STATUSES:
+            raise ResourceNotFound(exc.reason) from None
+        raise
 
 
 def _is_calendar(properties: Properties) -> bool:

@@ -145,12 +145,22 @@ def test_invalid_state_is_ignored(server: CalDAVServer, forged: dict[str, Any]) 
     assert "20270302T090000Z" in fetched_text(again)
 
 
-@pytest.mark.parametrize("moved", [{"url": "gone"}, {"is_calendar": True}])
-def test_moved_calendars_are_found_again(server: CalDAVServer, moved: dict[str, Any]) -> None:
-    known = fetch(server.url).state
-    old = {name: server.url + "/gone/" if name == "url" else value for name, value in moved.items()}
+@pytest.mark.parametrize("is_calendar", [False, True])
+def test_moved_calendars_are_found_again(server: CalDAVServer, is_calendar: bool) -> None:
+    url = f"{server.url}{server.home}work/" if is_calendar else server.url
+    known = fetch(url).state
 
-    assert fetch(server.url, known | old).state == known
+    assert fetch(url, known | {"urls": [f"{server.url}{server.home}gone/"]}).state == known
+
+
+def test_single_calendar_is_not_replaced_by_the_home(server: CalDAVServer) -> None:
+    url = f"{server.url}{server.home}single/"
+    server.add_calendar("single")
+    known = fetch(url).state
+    server.delete_calendar("single")
+
+    with pytest.raises(RetryableSyncError, match="has nothing at this address"):
+        fetch(url, known)
 
 
 def test_wrong_password_is_rejected() -> None:
