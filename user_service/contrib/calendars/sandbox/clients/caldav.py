@@ -7,7 +7,7 @@ import hashlib
 import re
 import time
 from collections.abc import Collection, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Any, Self, TypedDict
 
 import orjson
@@ -156,6 +156,9 @@ def fetch_account(
 
     downloader = _AccountDownloader(fetcher, days, previous)
     downloader.fetch_changed(selected)
+    if not all(map(fetcher.trusts, location.urls + location.shared_urls)):
+        # A redirect has led there. The next sync must discover it again, because stored URLs get the password.
+        location = replace(location, urls=[], shared_urls=[])
     new_state = AccountState(
         account_hash=account_hash,
         versions=downloader.versions,

@@ -752,7 +752,7 @@ def test_password_does_not_follow_a_redirect(hostile: Hostile, other: Hostile) -
     )
     other.routes["PROPFIND /ann/"] = home(f"{other.url}/dav/")
 
-    fetch(hostile.url)
+    assert is_unchanged(fetch(hostile.url, fetch(hostile.url).state))
     assert passwords(other)
     assert not any(passwords(other))
 
@@ -764,7 +764,7 @@ def test_password_is_not_sent_to_hosts_named_after_a_redirect(hostile: Hostile, 
     with Hostile() as third:
         other.routes["PROPFIND /ann/"] = home(f"{third.url}/dav/")
 
-        fetch(hostile.url)
+        fetch(hostile.url, fetch(hostile.url).state)
         assert passwords(third)
         assert not any(passwords(third))
 
