@@ -54,7 +54,7 @@ def tick(tab):
 def wait_for_new_grid(tab, script=SWITCH_TAB):
     tab.evaluate(RECORD_PROMPT)
     tab.evaluate(f"void (document.querySelector('[data-painter]').dataset.old = '', {script})")
-    tab.wait_for("//*[@data-painter][not(@data-old)]//td[@tabindex]")
+    tab.wait_for("//*[@data-painter][not(@data-old)]//td[@tabindex][not(@hidden)]")
     eventually(lambda: tab.evaluate("document.readyState") == "complete", "the page's scripts")
     assert tab.evaluate("window.name") == "", "the browser has asked whether to leave the page"
 
@@ -260,3 +260,93 @@ def test_saved_marks_that_remain_need_no_storage(tab, poll):
 
     tab.wait_for(hour("6 PM"))
     assert (list_marks(tab), tab.evaluate("location.href")) == ([f"{DAY}.09"], poll.link)
+
+
+def list_dates(*offsets):
+    return [str(DAY + timedelta(days=offset)) for offset in offsets]
+
+
+TWO_WEEKS = (0, 1, 2, 3, 7, 8, 9, 10)
+SECOND_WEEK = DAY + timedelta(days=7)
+LATER_DAYS = "//*[@data-painter]//button[@aria-label='Later days']"
+
+
+@pytest.fixture
+def long_poll(system, tab):
+    """Dora looks at its second week."""
+    poll = Event(system, dates=list_dates(*TWO_WEEKS))
+    tab.open(poll.link)
+    tab.click(LATER_DAYS)
+    return poll
+
+
+def get_days(tab):
+    return tab.evaluate("document.querySelector('[data-painter] .weeks b')?.textContent")
+
+
+def test_new_grid_stays_on_its_week(tab, long_poll):
+    tab.click(hour("9 AM", SECOND_WEEK))
+    before = get_days(tab)
+    long_poll.call("PATCH", end="18:00")
+
+    wait_for_new_grid(tab)
+
+    assert (get_days(tab), get_notice(tab)) == (before, "")
+    tab.click(hour("11 AM", SECOND_WEEK))
+    tab.fill(NAME, "Dora")
+    tab.click(button("Save"))
+    assert [interval["date"] for interval in long_poll.call("GET", "/people/Dora")["intervals"]] == list_dates(7, 7)
+
+
+def test_unsaved_mark_of_another_week_is_saved_from_the_new_grid(system, tab):
+    poll = Event(system, dates=list_dates(*TWO_WEEKS))
+    tab.open(poll.link)
+    tab.click(hour("9 AM"))
+    tab.click(LATER_DAYS)
+    poll.call("PATCH", end="18:00")
+
+    wait_for_new_grid(tab)
+
+    tab.click(hour("9 AM", SECOND_WEEK))
+    tab.fill(NAME, "Dora")
+    tab.click(button("Save"))
+    assert [interval["date"] for interval in poll.call("GET", "/people/Dora")["intervals"]] == list_dates(0, 7)
+
+
+def test_new_first_week_that_was_never_shown_stays_unanswered(system, tab):
+    poll = Event(system, dates=list_dates(7, 8, 9, 10, 14, 15, 16, 17))
+    tab.open(poll.link)
+    tab.click(LATER_DAYS)
+    before = get_days(tab)
+    poll.call("PATCH", dates=list_dates(*TWO_WEEKS, 14, 15, 16, 17))
+
+    wait_for_new_grid(tab)
+
+    assert (get_days(tab), get_notice(tab)) == (before, "")
+    tab.fill(NAME, "Dora")
+    tab.click(hour("9 AM", DAY + timedelta(days=14)))
+    tab.wait_for(text("Saved. More days above: 4"))
+
+
+@pytest.mark.parametrize(
+    ("offsets", "shown"),
+    [((0, 1, 2, 3), 0), ((0, 1, 2, 3, 4, 8, 9, 10), 8), ((1, 2, 3, 4, 7, 8, 9, 10), 8)],
+    ids=["all gone", "one gone", "on two pages"],
+)
+def test_she_is_told_if_the_new_grid_cannot_show_all_her_days(tab, long_poll, offsets, shown):
+    long_poll.call("PATCH", dates=list_dates(*offsets))
+
+    wait_for_new_grid(tab)
+
+    assert get_notice(tab) == CHECK_MARKS
+    tab.wait_for(hour("9 AM", DAY + timedelta(days=shown)))
+
+
+def test_she_is_told_instead_if_the_browser_cannot_keep_her_week(tab, long_poll):
+    tab.evaluate(BLOCK_STORAGE)
+    long_poll.call("PATCH", end="18:00")
+
+    tick(tab)
+
+    tab.wait_for(text(RELOAD))
+    tab.wait_for(hour("9 AM", SECOND_WEEK))

@@ -157,6 +157,7 @@ function initPainter(root) {
   }
 
   // Paging. The `asked` inputs submit the hours that the participant has seen: days that were never shown stay unanswered.
+  // Other scripts find the names of the visible days in [data-visible-days], and dispatch `showdays` to return to them.
 
   const headers = [...table.tHead.rows[0].cells].slice(1);
   const days = headers.map(({ dataset: { date, name }, textContent }) => ({ date, name: name ?? textContent }));
@@ -179,8 +180,10 @@ function initPainter(root) {
   const pager = new WeekPager(table, days, container, (columns) => {
     markSeen(columns);
     grid.visibleColumns = columns;
+    root.dataset.visibleDays = JSON.stringify(columns.map((column) => days[column].name));
     render();
   });
+  root.addEventListener("showdays", ({ detail }) => pager.showDays(detail));
   pager.onShiftArrow = (cell, nextCell) => {
     if (!cell.matches("td") || !nextCell.matches("td")) return;
     if (!stroke) beginStroke(grid.getPosition(cell), cell.dataset.cell === getBrush() ? getBrush() : UNMARKED);

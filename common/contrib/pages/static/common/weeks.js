@@ -100,10 +100,10 @@ class WeekPager {
     this.onPageChange(columns);
   }
 
-  /** Turns to the page that contains this date, if there is one. */
-  showDate(date) {
-    const index = this.pages.findIndex((columns) => columns.some((column) => this.days[column].date === date));
-    if (index >= 0) this.turnPage(index - this.pageIndex);
+  /** Turns to the page that has the most of these days, or else to the first one. */
+  showDays(names) {
+    const counts = this.pages.map((columns) => columns.filter((column) => names.includes(this.days[column].name)).length);
+    this.turnPage(counts.indexOf(Math.max(...counts)) - this.pageIndex);
   }
 
   handleArrowKey(event, table) {

@@ -5,7 +5,7 @@ import { showOthersCounts } from "./event-response.js";
 import { addIfNeededNames, renderParticipantTable, toEpochMinutes } from "./event-table.js";
 
 const COLOR_LEVELS = 9; // as in heat.css
-let firstVisibleDate = null; // preserves the page when new responses arrive
+let visibleDays = []; // preserves the page when new responses arrive
 
 function formatHourAttendance({ available, ifNeeded = [], partly = [], missing }, participantCount) {
   const formatName = (name) => (ifNeeded.includes(name) ? interpolate(gettext("%(name)s (if needed)"), { name }) : name);
@@ -118,7 +118,7 @@ export async function renderHeatmap(heatmap, groupData, { formatTimeRange, forma
 
   /** Shows these columns, and fills in their cells the first time. */
   function showColumns(visibleColumns) {
-    firstVisibleDate = days[visibleColumns[0]].date;
+    visibleDays = visibleColumns.map((column) => pagerDays[column].name);
     for (const { cells } of table.rows) {
       [...cells].slice(1).forEach((cell, column) => { cell.hidden = !visibleColumns.includes(column); });
     }
@@ -132,10 +132,10 @@ export async function renderHeatmap(heatmap, groupData, { formatTimeRange, forma
     setTabStop(table, table.querySelector("td:not([hidden]) button"));
   }
 
-  const previousDate = firstVisibleDate; // the pager starts by showing the first page
+  const previousDays = visibleDays; // the pager starts by showing the first page
   const pagerDays = isWeekly ? days.map(({ weekday }) => ({ name: weekday })) : days;
   const container = document.getElementById("overview") ?? document.getElementById("heatmap"); // a collapsed heat map has no width
-  new WeekPager(table, pagerDays, container, showColumns).showDate(previousDate);
+  new WeekPager(table, pagerDays, container, showColumns).showDays(previousDays);
   document.getElementById("who").replaceChildren(renderParticipantTable(heatmap, days, formatTimeRange));
   return [wrapper, details];
 }

@@ -1,11 +1,11 @@
 // A grid cannot change its days or hours, so the page is loaded again if those of its poll change. A page leaves a note
-// of its grid in sessionStorage, from which the next one learns whether a mark was dropped.
+// of its grid in sessionStorage, from which the next one learns where the visitor was, and whether a mark was dropped.
 
 import { getPageUrl, setAddress } from "./event-tab.js";
 
 export const ALL_QUARTERS = 15;
 const storageKey = `w2meet-grid ${location.pathname}`;
-let hasReportedDroppedMarks = false;
+let hasReportedLoss = false;
 
 /** Returns a string that changes when the event offers other hours. */
 export function getOfferedHours(form) {
@@ -22,6 +22,14 @@ function getMarks(form) {
 
 const hasDroppedMarks = (marks, newMarks) => Object.entries(marks).some(([cell, quarters]) => quarters & ~newMarks[cell]);
 
+const getVisibleDays = (form) => JSON.parse(form.querySelector("[data-painter]").dataset.visibleDays);
+
+/** Returns whether a form that no script has changed starts with these days. */
+function startsWithDays(form, days) {
+  const headers = form.querySelectorAll("[data-painter] [data-name]");
+  return days.every((day, column) => headers[column]?.dataset.name === day);
+}
+
 /** Shows a line above the grid, or hides it if `text` is empty. */
 export function showHoursNotice(text) {
   const notice = document.getElementById("new-hours");
@@ -35,9 +43,11 @@ export function showHoursNotice(text) {
 const getPlace = (form) => ({
   address: location.href,
   top: scrollY,
+  days: getVisibleDays(form),
+  seenHours: [...form.querySelectorAll("[name=asked]:enabled")].map(({ value }) => value),
   brush: form.querySelector("[name=painter-brush]:checked").value,
   isTyping: document.activeElement === form.elements.name,
-  hasNotice: hasReportedDroppedMarks,
+  hasNotice: hasReportedLoss,
 });
 
 function saveNote(form, place = null) {
@@ -46,7 +56,7 @@ function saveNote(form, place = null) {
 
 /**
  * Loads the page that has the grid of `newForm`, and returns true. If there is unsaved input, pass a function that saves
- * its draft. Returns false, and stays, if that input or a mark would be lost unnoticed.
+ * its draft. Returns false, and stays, if that input, a mark or the visible days would be lost unnoticed.
  */
 export function loadNewGrid(form, newForm, saveDraft) {
   const url = getPageUrl(); // it keeps the time zone of the marks
@@ -56,6 +66,7 @@ export function loadNewGrid(form, newForm, saveDraft) {
   } catch (error) { // storage is blocked or full
     console.info(error);
     if (saveDraft || hasDroppedMarks(getMarks(form), getMarks(newForm))) return false;
+    if (!startsWithDays(newForm, getVisibleDays(form))) return false;
     url.searchParams.delete("timezone"); // without the note, it would stay in the address bar
   }
   form.removeAttribute("data-unsaved"); // or leaving would warn, and autosave the marks that are dropped
@@ -67,14 +78,19 @@ export function loadNewGrid(form, newForm, saveDraft) {
 export function resumeGrid(form) {
   const { hours, marks = {}, place } = JSON.parse(sessionStorage.getItem(storageKey)) ?? {};
   sessionStorage.removeItem(storageKey);
+  const { days = [], seenHours = [] } = place ?? {};
   if (place) {
     setAddress(place.address);
+    // The grid has started on its first page, which she may never see.
+    for (const input of form.querySelectorAll("[name=asked]")) input.disabled = !seenHours.includes(input.value);
+    form.querySelector("[data-painter]").dispatchEvent(new CustomEvent("showdays", { detail: days }));
     scrollTo(0, place.top);
     form.querySelector(`[name=painter-brush][value=${place.brush}]`).checked = true;
     if (place.isTyping) form.elements.name.focus(); // or half a name would be autosaved
   }
-  hasReportedDroppedMarks = place?.hasNotice || (hours !== getOfferedHours(form) && hasDroppedMarks(marks, getMarks(form)));
-  if (hasReportedDroppedMarks) showHoursNotice(gettext("The days or hours have changed. Check your marks."));
+  const hasLostDays = days.some((day) => !getVisibleDays(form).includes(day));
+  hasReportedLoss = place?.hasNotice || hasLostDays || (hours !== getOfferedHours(form) && hasDroppedMarks(marks, getMarks(form)));
+  if (hasReportedLoss) showHoursNotice(gettext("The days or hours have changed. Check your marks."));
   // Save, or a reload by the visitor, can bring the new grid before this page has heard of it.
   addEventListener("pagehide", () => { if (!sessionStorage.getItem(storageKey)) saveNote(form); });
   addEventListener("pageshow", () => sessionStorage.removeItem(storageKey)); // for the back/forward cache
