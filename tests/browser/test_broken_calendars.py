@@ -221,6 +221,28 @@ def test_refusal_of_a_new_password_is_in_view_on_a_phone(tab):
     expect(tab.page.get_by_text("does not accept this username and password")).to_be_in_viewport(ratio=1)
 
 
+@pytest.mark.usefixtures("account")
+def test_link_brings_the_choices_into_view(dora, tab):
+    for number in range(10):
+        dora.call("PUT", f"/users/{DORA}/calendars/App{number}", kind="busy", intervals=[])
+    tab.reload()
+
+    tab.click(link("Choose calendars"))
+
+    box = tab.evaluate("document.getElementById('choices').getBoundingClientRect().toJSON()")
+    assert 0 <= box["top"] < box["bottom"] <= tab.evaluate("innerHeight")
+
+
+@pytest.mark.usefixtures("account")
+def test_sync_now_does_not_claim_a_save(tab):
+    tab.wait_for(text("Your calendars are saved."))
+
+    tab.click(button("Sync now"))
+
+    tab.wait_for(UP_TO_DATE)
+    assert "Your calendars are saved" not in tab.evaluate("document.body.innerText")
+
+
 @pytest.mark.parametrize("tab", ["chromium"], indirect=True)
 def test_guest_of_a_poll_on_weekdays_is_told_without_a_name(dora, open_page):
     hours = {"weekdays": [f"{DAY:%A}".lower()], "start": "09:00", "end": "12:00"}

@@ -469,7 +469,7 @@ def test_user_selects_which_caldav_calendars_are_synced(client: APIClient, dav: 
     dav.listed["choir"] = response("/ann/choir/", properties(displayname("choir") + free))
     dav.routes["REPORT /ann/choir/"] = events(event(6, 7))
     assert len(sync_again(client)["missing"] + busy(client)) == 3
-    assert 'href="?choose=work"' in browser.get(page).content.decode()
+    assert 'href="?choose=work#choices"' in browser.get(page).content.decode()
     form = browser.get(f"{page}?choose=work").content.decode()
     assert [f'value="{dav.url}/ann/{item}' in form for item in ('work/" checked> Work', 'choir/"> Choir')] == [True] * 2
 

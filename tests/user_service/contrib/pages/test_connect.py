@@ -75,11 +75,11 @@ def test_user_selects_which_google_calendars_to_sync(google: Google, client: API
     browser = Client()
     give_consent(browser, browser.post(PAGE, {"add": "google", "name": "Mine"}))
     sync_due()
-    assert 'href="?choose=Mine"' in browser.get(PAGE).content.decode()
+    assert 'href="?choose=Mine#choices"' in browser.get(PAGE).content.decode()
 
     # Only now is access to the calendar list requested.
     prompt = browser.get(f"{PAGE}?choose=Mine")
-    assert give_consent(browser, prompt) == f"{PAGE}?choose=Mine"
+    assert give_consent(browser, prompt) == f"{PAGE}?choose=Mine#choices"
     form = browser.get(f"{PAGE}?choose=Mine").content.decode()
     assert f'value="primary" checked> {ACCOUNT}' in form
     assert 'value="choir@group.example"> Choir' in form

@@ -125,7 +125,7 @@ def build_calendar_row(
         is_tentative_free=calendar.tentative == TentativePolicy.FREE,
         can_sync=can_sync,
         connect_url=build_connect_path(email, calendar) if needs_consent and is_owner else "",
-        choose_url=f"?{urlencode({'choose': calendar.name})}" if can_choose else "",
+        choose_url=f"?{urlencode({'choose': calendar.name})}#choices" if can_choose else "",
         replace_url=f"?{urlencode({'replace': calendar.name})}#add-{calendar.kind}",
         password_form=_build_password_form(calendar, submitted_form),
         needs_password=calendar.has_reason(PASSWORD_REJECTED) and not is_syncing,

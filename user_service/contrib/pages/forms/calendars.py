@@ -48,7 +48,7 @@ class PasswordField(forms.CharField):
     widget = forms.PasswordInput({"autocomplete": "new-password"})
 
     def __init__(self, **kwargs: Any) -> None:
-        help_text = gettext_lazy("Use an app password, which you can revoke there.")
+        help_text = gettext_lazy("Use an app password. You can create and revoke it at your calendar provider.")
         super().__init__(help_text=help_text, strip=False, **kwargs)
 
 

@@ -83,6 +83,7 @@ class CalendarsPageView(PageView):
             return HttpResponseRedirect(f"{calendars_path(email)}#bookings")
         elif name := request.POST.get("read"):
             calendar_services.refresh_calendar(email, _validate_name(name))
+            return HttpResponseRedirect(calendars_path(email))
         elif name := request.POST.get("remove"):
             connections.remove_calendar(email, _validate_name(name))
         else:
@@ -170,7 +171,8 @@ class ConnectCallbackView(PageView):
         _require_owner(request, email, ONLY_OWNER_CONNECTS)
         wants_to_choose_calendars = connections.complete_consent(consent)
         if wants_to_choose_calendars:
-            return HttpResponseRedirect(f"{calendars_path(email)}?{urlencode({'choose': consent.calendar_name})}")
+            query = urlencode({"choose": consent.calendar_name})
+            return HttpResponseRedirect(f"{calendars_path(email)}?{query}#choices")
         return HttpResponseRedirect(f"{calendars_path(email)}#saved")
 
 
