@@ -8,7 +8,6 @@ import pytest
 import requests
 import yaml
 
-from common import __version__
 from compose.launcher.config import SERVICES, env_name
 from tests.support.kubernetes import FIELDS, GATEWAY, PARTS, READER, REDIS, Cluster, Manifest, find_pod_names
 from tests.support.servers import HOST, ROOT, Service, eventually, free_port
@@ -67,14 +66,6 @@ def test_validation_finds_a_misspelled_name(one_redis: Cluster) -> None:
         kubernetes_validate.validate(
             service | {"spec": {"ports": [port | {"tragetPort": 1}]}}, OLDEST_KUBERNETES, strict=True
         )
-
-
-def test_images_and_manual_name_this_version() -> None:
-    example = yaml.safe_load((ROOT / "compose" / "kubernetes" / "example" / "kustomization.yaml").read_text())
-
-    assert {image["newTag"] for image in example["images"] if image["name"] != REDIS} == {__version__}
-    assert GUIDE.read_text().count(f":{__version__} --push") == 2
-    assert f"\n## {__version__}\n" in (ROOT / "compose" / "upgrading" / "notes" / "README.md").read_text()
 
 
 def test_everything_is_in_one_namespace(cluster: Cluster) -> None:

@@ -1,0 +1,58 @@
+"""No step of "Make a release" in common/README.md has been forgotten."""
+
+import re
+
+import pytest
+import yaml
+
+from common import __version__
+from tests.compat import stores
+from tests.support.releases import PREVIOUS_RELEASE
+from tests.support.servers import ROOT
+
+pytestmark = pytest.mark.quick
+
+
+def read(path):
+    return (ROOT / path).read_text()
+
+
+def list_releases():
+    """Return the version and the commit of each dated entry in the changelog, the newest first."""
+    return re.findall(r"^## (.+)\n\n\d{4}-\d\d-\d\d(?:, commit `(\w+)`)?", read("CHANGELOG.md"), re.MULTILINE)
+
+
+def test_changelog_dates_this_version():
+    (version, _), *_ = list_releases()
+
+    assert version == __version__, "See steps 4 and 6."
+
+
+def test_previous_release_has_its_commit_and_its_store():
+    _, (_, commit), *_ = list_releases()
+
+    assert commit == PREVIOUS_RELEASE, "CHANGELOG.md must name this commit. See step 2."
+    assert PREVIOUS_RELEASE in stores.NAMES, "See step 1."
+
+
+def test_images_and_manual_name_this_version():
+    images = yaml.safe_load(read("compose/kubernetes/example/kustomization.yaml"))["images"]
+
+    assert {image["newTag"] for image in images if image["name"] != "redis"} == {__version__}, "See step 5."
+    assert re.findall(r":(\S+) --push", read("compose/kubernetes/README.md")) == [__version__] * 2, "See step 5."
+    assert f"## {__version__}" in read("compose/upgrading/notes/README.md").splitlines(), "See step 6."
+
+
+def test_upgrade_guide_leads_from_the_previous_release_and_back():
+    (new, _), (previous, commit), (older, _), *_ = list_releases()
+    guide = read("compose/upgrading/README.md")
+    phrases = [
+        f"| from {previous} to {new} |",
+        f"| from {older} or older to {new} |",
+        f"| from {new} back to {previous} |",
+        f"| back to {older} or older |",
+        f"git reset --keep {commit} ",
+        f'back to `"{previous}"`',
+    ]
+
+    assert [phrase for phrase in phrases if phrase not in guide] == [], "See step 5."
