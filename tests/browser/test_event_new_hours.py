@@ -284,6 +284,11 @@ def get_days(tab):
     return tab.evaluate("document.querySelector('[data-painter] .weeks b')?.textContent")
 
 
+def is_unconfirmed(poll):
+    [dora] = poll.call("GET")["people"]
+    return dora["unconfirmed"]
+
+
 def test_new_grid_stays_on_its_week(tab, long_poll):
     tab.click(hour("9 AM", SECOND_WEEK))
     before = get_days(tab)
@@ -298,19 +303,34 @@ def test_new_grid_stays_on_its_week(tab, long_poll):
     assert [interval["date"] for interval in long_poll.call("GET", "/people/Dora")["intervals"]] == list_dates(7, 7)
 
 
-def test_unsaved_mark_of_another_week_is_saved_from_the_new_grid(system, tab):
+def test_week_that_she_has_seen_in_an_earlier_grid_is_answered_except_for_its_new_hours(system, tab):
     poll = Event(system, dates=list_dates(*TWO_WEEKS))
     tab.open(poll.link)
     tab.click(hour("9 AM"))
     tab.click(LATER_DAYS)
-    poll.call("PATCH", end="18:00")
+
+    for end in ("18:00", "19:00"):
+        poll.call("PATCH", end=end)
+        wait_for_new_grid(tab)
+
+    tab.click(hour("9 AM", SECOND_WEEK))
+    tab.fill(NAME, "Dora")
+    tab.click(button("Save"))
+    assert [interval["date"] for interval in poll.call("GET", "/people/Dora")["intervals"]] == list_dates(0, 7)
+    assert is_unconfirmed(poll)
+    poll.call("PATCH", end="17:00")
+    assert not is_unconfirmed(poll)
+
+
+def test_week_that_she_has_seen_in_another_time_zone_of_the_poll_stays_unanswered(tab, long_poll):
+    long_poll.call("PATCH", timezone="Europe/Athens")
 
     wait_for_new_grid(tab)
 
     tab.click(hour("9 AM", SECOND_WEEK))
     tab.fill(NAME, "Dora")
     tab.click(button("Save"))
-    assert [interval["date"] for interval in poll.call("GET", "/people/Dora")["intervals"]] == list_dates(0, 7)
+    assert is_unconfirmed(long_poll)
 
 
 def test_new_first_week_that_was_never_shown_stays_unanswered(system, tab):

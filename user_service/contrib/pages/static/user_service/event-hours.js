@@ -6,6 +6,7 @@ import { getPageUrl, setAddress } from "./event-tab.js";
 export const ALL_QUARTERS = 15;
 const storageKey = `w2meet-grid ${location.pathname}`;
 let hasReportedLoss = false;
+let earlierHours = []; // the `asked` values that the visitor has seen in earlier grids
 
 /** Returns a string that changes when the event offers other hours. */
 export function getOfferedHours(form) {
@@ -30,6 +31,15 @@ function startsWithDays(form, days) {
   return days.every((day, column) => headers[column]?.dataset.name === day);
 }
 
+const getAskedValues = (form, state) => [...form.querySelectorAll(`[name=asked]:${state}`)].map(({ value }) => value);
+const getDay = (askedValue) => askedValue.split(".")[0];
+
+/** Returns the earlier hours of the days that she has not seen since they changed. */
+function getEarlierHours(form) {
+  const unseenDays = getAskedValues(form, "disabled").map(getDay);
+  return earlierHours.filter((value) => unseenDays.includes(getDay(value)));
+}
+
 /** Shows a line above the grid, or hides it if `text` is empty. */
 export function showHoursNotice(text) {
   const notice = document.getElementById("new-hours");
@@ -44,7 +54,8 @@ const getPlace = (form) => ({
   address: location.href,
   top: scrollY,
   days: getVisibleDays(form),
-  seenHours: [...form.querySelectorAll("[name=asked]:enabled")].map(({ value }) => value),
+  seenHours: [...getAskedValues(form, "enabled"), ...getEarlierHours(form)],
+  pollTimezone: form.elements.asked_in.value,
   brush: form.querySelector("[name=painter-brush]:checked").value,
   isTyping: document.activeElement === form.elements.name,
   hasNotice: hasReportedLoss,
@@ -78,11 +89,15 @@ export function loadNewGrid(form, newForm, saveDraft) {
 export function resumeGrid(form) {
   const { hours, marks = {}, place } = JSON.parse(sessionStorage.getItem(storageKey)) ?? {};
   sessionStorage.removeItem(storageKey);
-  const { days = [], seenHours = [] } = place ?? {};
+  const days = place?.days ?? [];
   if (place) {
     setAddress(place.address);
+    if (place.pollTimezone === form.elements.asked_in.value) earlierHours = place.seenHours;
     // The grid has started on its first page, which she may never see.
-    for (const input of form.querySelectorAll("[name=asked]")) input.disabled = !seenHours.includes(input.value);
+    for (const input of form.querySelectorAll("[name=asked]")) input.disabled = !earlierHours.includes(input.value);
+    form.addEventListener("formdata", ({ formData }) => {
+      for (const value of getEarlierHours(form)) formData.append("asked", value);
+    });
     form.querySelector("[data-painter]").dispatchEvent(new CustomEvent("showdays", { detail: days }));
     scrollTo(0, place.top);
     form.querySelector(`[name=painter-brush][value=${place.brush}]`).checked = true;
