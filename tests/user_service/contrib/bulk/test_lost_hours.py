@@ -115,7 +115,9 @@ def test_week_that_is_cut_at_the_separator_gets_a_warning(client, header, separa
 
 
 @pytest.mark.parametrize("end", ["", ","])
-@pytest.mark.parametrize("cell", ["10-12", "1-5", "1.10 – 1.12", "Room 10-12", "+46 8 10-12", "none", "de", "Sun", ""])
+@pytest.mark.parametrize(
+    "cell", ["10-12", '"10-12, 14-16"', "1-5", "1.10 – 1.12", "Room 10-12", "+46 8 10-12", "none", "de", "Sun", ""]
+)
 def test_other_cell_of_a_well_formed_row_gets_no_warning(cell, end):
     assert import_lines(f"Name,Email,Intervals,Room{end}", f'Ida Holm,{IDA},"Mon 9-12, 13-17",{cell}{end}') == []
 
@@ -134,7 +136,16 @@ def test_last_column_without_a_header_is_told_to_get_one():
     assert import_lines("Name,Email,Monday,,Sunday,Until", row) == []
 
 
-def test_row_that_is_wider_than_a_header_with_an_empty_end_is_told_to_use_quotes():
-    [error] = import_lines("Name,Email,Intervals,", f"Ida Holm,{IDA},Mon 9-12, 13-17,", code=1)
+@pytest.mark.parametrize("end", ["", ","])
+def test_week_that_spills_into_a_last_column_without_a_header_is_told_to_use_quotes(end):
+    [error] = import_lines("Name,Email,Intervals,", f"Ida Holm,{IDA},Mon 9-12, 13-17{end}", code=1)
 
-    assert "Put quotes" in error
+    assert "put quotes around" in error.lower()
+
+
+def test_long_rest_of_a_week_gets_a_warning():
+    rest = ", ".join(f"{day} 9:00-12:00, 13:00-17:00" for day in ("Tuesday", "Wednesday", "Thursday", "Friday"))
+
+    [warning] = import_lines("Name;Email;Intervals;Phone", f"Ida Holm;{IDA};Mon 9-12; {rest}")
+
+    assert f"{rest!r} is not imported" in warning

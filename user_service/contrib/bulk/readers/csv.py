@@ -85,7 +85,7 @@ def _read_table(table: Table, layout: Layout) -> Iterator[ImportRow]:
         yield skip_if_without_email(row) if is_address_book else row
 
 
-def _validate_cells(header: CSVRow, row: CSVRow) -> None:
+def _validate_cells(header: CSVRow, row: CSVRow, *, has_week: bool) -> None:
     if not row.cells:
         raise ParseError("This row has unbalanced quotes, or a cell that is too long. The rest of the file is skipped.")
     if len(row.cells) <= len(header.cells):
@@ -95,14 +95,16 @@ def _validate_cells(header: CSVRow, row: CSVRow) -> None:
             f"This row has {row.width} cells, but the header has {header.width}. "
             "Put quotes around cells that contain the separator."
         )
-    raise ParseError(
-        f"Column {len(row.cells)} has no header. Add one, or move {row.cells[-1]!r} into the column that it belongs to."
-    )
+    remedy = f"Add one, or move {row.cells[-1]!r} into the column that it belongs to."
+    if has_week:
+        remedy += " But if the week contains the separator, put quotes around it."
+    raise ParseError(f"Column {len(row.cells)} has no header. {remedy}")
 
 
 def _parse_row(layout: Layout, header: CSVRow, row: CSVRow, *, skips_availability: bool = False) -> ParsedRow:
     """Convert a row to serializer data. Raise ParseError, ValidationError or UnicodeEncodeError."""
-    _validate_cells(header, row)
+    week_column = layout.fields.get("intervals") or layout.fields.get("availability")
+    _validate_cells(header, row, has_week=week_column is not None)
     cells = row.cells + [""] * (len(layout.columns) - len(row.cells))
     data: dict[str, Any] = {kind: cells[column.index] for kind, column in layout.fields.items() if cells[column.index]}
     availability = data.pop("availability", "")
@@ -130,7 +132,6 @@ def _parse_row(layout: Layout, header: CSVRow, row: CSVRow, *, skips_availabilit
         data["availability"] = {"intervals": _parse_intervals(intervals, warnings)}
         if availability and not data["availability"]["intervals"]:  # a remark such as "Fridays off" is not a week
             raise ValidationError({"intervals": [f"{availability!r} has no times."]})
-    week_column = layout.fields.get("intervals") or layout.fields.get("availability")
     if week_column and (stray := find_stray_hours(row.cells[week_column.index + 1 :], row.width - header.width)):
         warnings.append(
             f"{stray!r} is not imported, because it is outside the column {week_column.header.text!r}. "

@@ -9,7 +9,8 @@ from user_service.timeparse.parts import parse_parts
 
 _DAY_NAMES = "|".join(name for day in DAYS for name in (day, day[:3]))
 _DAY_OR_RANGE = re.compile(rf"\b(?:{_DAY_NAMES})s?\b|^[\d.]{{1,5}} ?[-–] ?\d\d?(?![\d-])", re.IGNORECASE)
-_NUMBER = re.compile(r"[\d\s.+()/–-]*")  # of a phone or a room
+_NUMBER = re.compile(r"[\d\s.,+()/–-]*")  # of a phone or a room
+_PARSED_CHARACTERS = 50  # enough for the first range. Parsing a column of notes to its end would slow down the import
 
 
 def find_stray_hours(cells: Sequence[str], surplus: int) -> str | None:
@@ -24,7 +25,8 @@ def find_stray_hours(cells: Sequence[str], surplus: int) -> str | None:
         if _NUMBER.fullmatch(cell):
             continue
         try:
-            if any(part.range or (part.days and part.is_off) for part in parse_parts(cell)):
+            parts = parse_parts(cell[:_PARSED_CHARACTERS])
+            if any(part.range or (part.days and part.is_off) for part in parts):
                 return cell
         except AmbiguousRangeError:
             return cell
