@@ -75,12 +75,10 @@ def discover_locations(fetcher: Fetcher, url: str, previous: Location | None) ->
     candidates = [urljoin(url, WELL_KNOWN_PATH), urljoin(url, "/")]
     if url not in candidates:
         candidates.insert(0, url)
-    if previous and previous.is_calendar:
-        resource = fetch_resource(fetcher, candidates[0])
-        if resource and _is_calendar(resource.properties):
-            yield Location([resource.url], is_calendar=True)
-    else:
-        yield from _discover_from(fetcher, candidates)
+    was_calendar = previous is not None and previous.is_calendar
+    for location in _discover_from(fetcher, candidates):
+        if location.is_calendar or not was_calendar:
+            yield location
 
 
 def _discover_from(fetcher: Fetcher, candidates: list[str]) -> Iterator[Location]:
@@ -151,32 +149,32 @@ def list_calendars(
     calendar in `synced_urls` is returned even if the server temporarily omits its resource type.
 
     Raises:
-        ResourceNotFound: No selected calendar is listed, and a list that should have one has not arrived.
+        ResourceNotFound: The user's own list of selected calendars has not arrived, or no such list has.
         SyncError: Another request has failed.
     """
     calendars = {}
     not_found = None
     for home in location.urls + location.shared_urls:
-        is_own_home = home in location.urls
+        is_own_home, has_selection = home in location.urls, contains_any(home, selected_paths)
         try:
             resources = _propfind(fetcher, home, 0 if location.is_calendar else 1, _PROPFIND_CALENDARS)
         except ResourceNotFound as exc:
-            if contains_any(home, selected_paths) or (is_own_home and not selected_paths):
+            if has_selection and is_own_home:  # a colleague's home stays forbidden once it is no longer shared
+                raise
+            if has_selection or (is_own_home and not selected_paths):
                 not_found = exc
             continue
         except RetryableSyncError:
-            if is_own_home or contains_any(home, selected_paths):
+            if is_own_home or has_selection:
                 raise
             continue
         for url, _, properties in resources:
             is_calendar = _is_calendar(properties) or (url in synced_urls and f"{DAV}resourcetype" not in properties)
             if not (is_calendar and get_origin(url) == get_origin(home) and _supports_events(properties)):
                 continue
-            if selected_paths:
-                is_selected = normalize_path(url) in selected_paths
-            else:
-                is_transparent = has_element(properties, f"{CALDAV}schedule-calendar-transp", f"{CALDAV}transparent")
-                is_selected = location.is_calendar or (is_own_home and not is_transparent)
+            is_transparent = has_element(properties, f"{CALDAV}schedule-calendar-transp", f"{CALDAV}transparent")
+            is_default = location.is_calendar or (is_own_home and not is_transparent)
+            is_selected = normalize_path(url) in selected_paths if selected_paths else is_default
             calendars[url] = RemoteCalendar(properties, is_selected)
     if not_found and not any(calendar.is_selected for calendar in calendars.values()):
         raise not_found

@@ -66,7 +66,8 @@ def fetch_calendar(fetcher: Fetcher, url: str, properties: Properties, days: ran
 def may_miss_series(properties: Properties) -> bool:
     """Return whether a calendar needs `fetch_missed_series`.
 
-    Radicale's time-range query finds every series. For any other query, it parses all past events, and times out.
+    Radicale's time-range query finds every series, unless only RANGE=THISANDFUTURE moves it into the window. For any
+    other query, it parses all past events, and times out.
     """
     sync_token = properties.get(f"{DAV}sync-token")
     return sync_token is None or not (sync_token.text or "").startswith(_RADICALE_SYNC_PREFIX)

@@ -590,6 +590,21 @@ def test_shared_calendars_are_synced_only_if_selected(hostile: Hostile) -> None:
         fetch(hostile.url, chosen.state, selected_urls=[f"{hostile.url}/dav/bob/work/"])
 
 
+def test_own_home_that_is_forbidden_fails_beside_a_selected_shared_calendar(hostile: Hostile) -> None:
+    homes = "<C:calendar-home-set><href>/dav/ann/</href><href>/dav/bob/</href></C:calendar-home-set>"
+    hostile.routes["PROPFIND /ann/"] = multistatus(response("/ann/", homes))
+    for name in ("ann", "bob"):
+        hostile.routes[f"PROPFIND /dav/{name}/"] = respond_with_owner(f"/dav/{name}/", f"/{name}/")
+        hostile.routes[f"REPORT /dav/{name}/work/"] = respond_with_events(SERIES)
+    selected_urls = [f"{hostile.url}/dav/{name}/work/" for name in ("ann", "bob")]
+    state = fetch(hostile.url, selected_urls=selected_urls).state
+    hostile.routes["PROPFIND /dav/ann/"] = respond_with(b"", "403 Forbidden")
+
+    with pytest.raises(RetryableSyncError, match="denies access"):
+        fetch(hostile.url, state, selected_urls=selected_urls)
+    assert is_unchanged(fetch(hostile.url, state, selected_urls=selected_urls[1:]))
+
+
 def test_address_that_lists_the_calendars_itself_is_enough(hostile: Hostile) -> None:
     """GMX and Kerio report no principal."""
     hostile.routes = {
@@ -767,6 +782,13 @@ def test_password_is_not_sent_to_hosts_named_after_a_redirect(hostile: Hostile, 
         fetch(hostile.url, fetch(hostile.url).state)
         assert passwords(third)
         assert not any(passwords(third))
+
+
+def test_single_calendar_behind_a_redirect_is_found_in_every_sync(hostile: Hostile, other: Hostile) -> None:
+    hostile.routes = {"PROPFIND /": respond_with(b"", "301 Moved", "text/plain", f"Location: {other.url}/dav/team/")}
+    other.routes["PROPFIND /dav/team/"] = multistatus(collection("/dav/team/"))
+
+    assert is_unchanged(fetch(hostile.url, fetch(hostile.url).state))
 
 
 def test_private_address_is_rejected_without_a_request(hostile: Hostile, settings: Any) -> None:
