@@ -144,7 +144,7 @@ def test_week_that_spills_into_a_last_column_without_a_header_is_told_to_use_quo
 
 
 def test_long_rest_of_a_week_gets_a_warning():
-    rest = ", ".join(f"{day} 9:00-12:00, 13:00-17:00" for day in ("Tuesday", "Wednesday", "Thursday", "Friday"))
+    rest = "Tuesday, Wednesday, Thursday and Friday 13:00-17:00"
 
     [warning] = import_lines("Name;Email;Intervals;Phone", f"Ida Holm;{IDA};Mon 9-12; {rest}")
 

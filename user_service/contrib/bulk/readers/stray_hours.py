@@ -10,7 +10,8 @@ from user_service.timeparse.parts import parse_parts
 _DAY_NAMES = "|".join(name for day in DAYS for name in (day, day[:3]))
 _DAY_OR_RANGE = re.compile(rf"\b(?:{_DAY_NAMES})s?\b|^[\d.]{{1,5}} ?[-–] ?\d\d?(?![\d-])", re.IGNORECASE)
 _NUMBER = re.compile(r"[\d\s.,+()/–-]*")  # of a phone or a room
-_PARSED_CHARACTERS = 50  # enough for the first range. Parsing a column of notes to its end would slow down the import
+# Unless this much of a cell has a day or a range, its rest is not parsed: a column of notes would slow down the import.
+_START_LENGTH = 50
 
 
 def find_stray_hours(cells: Sequence[str], surplus: int) -> str | None:
@@ -24,8 +25,9 @@ def find_stray_hours(cells: Sequence[str], surplus: int) -> str | None:
             return cell
         if _NUMBER.fullmatch(cell):
             continue
+        start = cell[:_START_LENGTH]
         try:
-            parts = parse_parts(cell[:_PARSED_CHARACTERS])
+            parts = parse_parts(cell if _DAY_OR_RANGE.search(start) else start)
             if any(part.range or (part.days and part.is_off) for part in parts):
                 return cell
         except AmbiguousRangeError:
