@@ -73,9 +73,10 @@ def discover_locations(fetcher: Fetcher, url: str, previous: Location | None) ->
         yield previous
 
     candidates = [urljoin(url, WELL_KNOWN_PATH), urljoin(url, "/")]
-    if url not in candidates:
-        candidates.insert(0, url)
     was_calendar = previous is not None and previous.is_calendar
+    if url not in candidates:
+        # After a redirect to another host, no URL is stored, and any candidate may have led there.
+        candidates = [url] if previous and previous.urls and was_calendar else [url, *candidates]
     for location in _discover_from(fetcher, candidates):
         if location.is_calendar or not was_calendar:
             yield location
@@ -159,7 +160,8 @@ def list_calendars(
         try:
             resources = _propfind(fetcher, home, 0 if location.is_calendar else 1, _PROPFIND_CALENDARS)
         except ResourceNotFound as exc:
-            if has_selection and is_own_home:  # a colleague's home stays forbidden once it is no longer shared
+            # Of several homes, this may be a colleague's, which stays forbidden once it is no longer shared.
+            if has_selection and location.urls == [home]:
                 raise
             if has_selection or (is_own_home and not selected_paths):
                 not_found = exc

@@ -605,6 +605,28 @@ def test_own_home_that_is_forbidden_fails_beside_a_selected_shared_calendar(host
     assert is_unchanged(fetch(hostile.url, state, selected_urls=selected_urls[1:]))
 
 
+def test_forbidden_home_of_unknown_owner_does_not_fail_the_other_one(hostile: Hostile) -> None:
+    homes = "<C:calendar-home-set><href>/dav/bob/</href><href>/dav/ann/</href></C:calendar-home-set>"
+    hostile.routes["PROPFIND /ann/"] = multistatus(response("/ann/", homes))
+    hostile.routes["PROPFIND /dav/bob/"] = respond_with(b"", "403 Forbidden")
+    hostile.routes["PROPFIND /dav/ann/"] = respond_with_owner("/dav/ann/", "/ann/")
+    hostile.routes["REPORT /dav/ann/work/"] = respond_with_events(SERIES)
+    selected_urls = [f"{hostile.url}/dav/{name}/work/" for name in ("ann", "bob")]
+
+    assert fetched_events(fetch(hostile.url, selected_urls=selected_urls)) == [SERIES.encode()]
+
+
+def test_single_calendar_that_is_gone_is_searched_only_at_its_own_url(hostile: Hostile) -> None:
+    url = f"{hostile.url}/dav/team/"
+    hostile.routes["PROPFIND /dav/team/"] = multistatus(collection("/dav/team/"))
+    state = fetch(url).state
+    hostile.routes["PROPFIND /dav/team/"] = respond_with(b"", "404 Not Found")
+    hostile.routes["PROPFIND /.well-known/caldav"] = respond_with(b"", "401 Unauthorized")
+
+    with pytest.raises(RetryableSyncError, match="has nothing at this address"):
+        fetch(url, state)
+
+
 def test_address_that_lists_the_calendars_itself_is_enough(hostile: Hostile) -> None:
     """GMX and Kerio report no principal."""
     hostile.routes = {
