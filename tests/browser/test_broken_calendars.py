@@ -234,13 +234,20 @@ def test_link_brings_the_choices_into_view(dora, tab):
 
 
 @pytest.mark.usefixtures("account")
-def test_sync_now_does_not_claim_a_save(tab):
+def test_sync_now_shows_its_calendar_and_does_not_claim_a_save(dora, tab):
+    for number in range(10):
+        dora.call("PUT", f"/users/{DORA}/calendars/App{number}", kind="busy", intervals=[])
+    tab.reload()
     tab.wait_for(text("Your calendars are saved."))
 
     tab.click(button("Sync now"))
 
     tab.wait_for(UP_TO_DATE)
     assert "Your calendars are saved" not in tab.evaluate("document.body.innerText")
+    top = tab.evaluate(
+        "document.querySelector('[name=read]').closest('li').querySelector('p').getBoundingClientRect().top"
+    )
+    assert 0 <= top < tab.evaluate("innerHeight")
 
 
 @pytest.mark.parametrize("tab", ["chromium"], indirect=True)

@@ -2,7 +2,7 @@
 
 from http import HTTPStatus
 from typing import Any
-from urllib.parse import urlencode
+from urllib.parse import quote, urlencode
 
 from django.http import HttpRequest, HttpResponse, HttpResponseRedirect
 from django.shortcuts import render
@@ -83,7 +83,7 @@ class CalendarsPageView(PageView):
             return HttpResponseRedirect(f"{calendars_path(email)}#bookings")
         elif name := request.POST.get("read"):
             calendar_services.refresh_calendar(email, _validate_name(name))
-            return HttpResponseRedirect(calendars_path(email))
+            return HttpResponseRedirect(f"{calendars_path(email)}#calendar-{quote(name)}")
         elif name := request.POST.get("remove"):
             connections.remove_calendar(email, _validate_name(name))
         else:
