@@ -98,6 +98,7 @@ def test_order_of_equal_overrides_does_not_matter():
         (" 1-5,0123,", "1-5"),
         (" Tue, Wed 13-17,,", "Tue"),
         (" except Wednesdays,,", "except Wednesdays"),
+        (" Di 13-17,,", "Di 13-17"),
         # Rows that omit their empty cells are no wider than the header.
         (" Wed off", "Wed off"),
         (" 13:00-17:00", "13:00-17:00"),

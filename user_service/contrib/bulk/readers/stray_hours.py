@@ -8,7 +8,7 @@ from user_service.timeparse import AmbiguousRangeError
 from user_service.timeparse.parts import parse_parts
 
 _DAY_NAMES = "|".join(name for day in DAYS for name in (day, day[:3]))
-_DAY_OR_RANGE = re.compile(rf"\b(?:{_DAY_NAMES})s?\b|^[\d.]{{1,5}} ?[-–] ?\d\d?(?![\d-])", re.IGNORECASE)
+_DAY_OR_RANGE = re.compile(rf"\b(?:{_DAY_NAMES})s?\b|(?<!\S)[\d.]{{1,5}} ?[-–] ?\d\d?(?![\d-])", re.IGNORECASE)
 _NUMBER = re.compile(r"[\d\s.,+()/–-]*")  # of a phone or a room
 # Unless this much of a cell has a day or a range, its rest is not parsed: a column of notes would slow down the import.
 _START_LENGTH = 50
