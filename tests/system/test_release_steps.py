@@ -18,20 +18,16 @@ def read(path):
 
 
 def list_releases():
-    """Return the version and the commit of each dated entry in the changelog, the newest first."""
-    return re.findall(r"^## (.+)\n\n\d{4}-\d\d-\d\d(?:, commit `(\w+)`)?", read("CHANGELOG.md"), re.MULTILINE)
-
-
-def test_changelog_dates_this_version():
-    (version, _), *_ = list_releases()
-
-    assert version == __version__, "See steps 4 and 6."
+    """Return the version and the commit of each dated entry in the changelog, starting with this version."""
+    releases = re.findall(r"^## (.+)\n\n\d{4}-\d\d-\d\d(?:, commit `(\w+)`)?", read("CHANGELOG.md"), re.MULTILINE)
+    assert releases[0][0] == __version__, "This version must be the newest with a date. See steps 4 and 6."
+    return releases
 
 
 def test_previous_release_has_its_commit_and_its_store():
     _, (_, commit), *_ = list_releases()
 
-    assert commit == PREVIOUS_RELEASE, "CHANGELOG.md must name this commit. See step 2."
+    assert commit == PREVIOUS_RELEASE, "Both must be COMMIT. Steps 2, 4 and 6 belong together."
     assert PREVIOUS_RELEASE in stores.NAMES, "See step 1."
 
 
