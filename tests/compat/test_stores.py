@@ -1,6 +1,7 @@
 """Data that a release stored is complete in this version, before `migrate_store` and after it."""
 
 import json
+import re
 from pathlib import Path
 from typing import Any
 
@@ -27,6 +28,8 @@ CORRECTED = {
 }
 # This address now belongs to the user both@bücher.example, so only the list shows both users.
 AMBIGUOUS = "both@xn--bcher-kva.example"
+# The calendars of these users were recorded with keys that nobody has kept.
+LOST_KEYS = {"ben@example.org", "uma@example.org"}
 
 
 def correct(value: Any) -> Any:
@@ -63,6 +66,18 @@ def test_responses_about_stored_data_match_those_of_the_release(name: str, tmp_p
         with redis.client() as client:
             unbucketed = [key for key in client.scan_iter() if b"{" not in key]
             assert [key for key in unbucketed if not key.startswith((b"token:", b"asked:"))] == [b"normal-emails"]
+
+
+def test_recorded_accounts_can_be_decrypted(tmp_path: Path) -> None:
+    [key] = re.findall(r"CALENDAR_KEYS=(\S+)", Path(__file__).with_name("recording.env").read_text())
+    with Redis(tmp_path) as redis:
+        with redis.client() as client:
+            stores.load(PREVIOUS_RELEASE, client)
+
+        result = run("user_service", "reencrypt_calendars", "--json", REDIS_URL=redis.url, CALENDAR_KEYS=key)
+
+    assert json.loads(result.out)["unchanged"] > 0
+    assert set(re.findall(r"Cannot decrypt .* of (\S+)\.", result.err)) == LOST_KEYS, "Record with recording.env."
 
 
 def test_loading_a_store_overwrites_no_users(tmp_path: Path) -> None:
