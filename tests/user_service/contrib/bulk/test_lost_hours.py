@@ -123,7 +123,7 @@ def test_other_cell_of_a_well_formed_row_gets_no_warning(cell, end):
     assert import_lines(f"Name,Email,Intervals,Room{end}", f'Ida Holm,{IDA},"Mon 9-12, 13-17",{cell}{end}') == []
 
 
-@pytest.mark.parametrize("cells", ["555-0123,10-12", "Sales,", ",10-12"])
+@pytest.mark.parametrize("cells", ["555-0123,10-12", "+49 30 1234-56,", "Room 10-12,", "Sales,", ",10-12"])
 def test_separator_at_the_end_of_a_row_gets_no_warning(cells):
     assert import_lines("Name,Email,Intervals,Phone,Room", f"Ida Holm,{IDA},Mon 9-12,{cells},") == []
 

@@ -8,9 +8,10 @@ from user_service.timeparse import AmbiguousRangeError
 from user_service.timeparse.parts import parse_parts
 
 _DAY_NAMES = "|".join(name for day in DAYS for name in (day, day[:3]))
-_DAY_OR_RANGE = re.compile(rf"\b(?:{_DAY_NAMES})s?\b|(?<!\S)[\d.]{{1,5}} ?[-–] ?\d\d?(?![\d-])", re.IGNORECASE)
+_RANGE_PATTERN = r"^(?:[^\W\d]{2,3}\.? )?[\d.]{1,5} ?[-–] ?\d\d?(?![\d-])"  # also after a day in another language
+_DAY_OR_RANGE = re.compile(rf"\b(?:{_DAY_NAMES})s?\b|{_RANGE_PATTERN}", re.IGNORECASE)
 _NUMBER = re.compile(r"[\d\s.,+()/–-]*")  # of a phone or a room
-# Unless this much of a cell has a day or a range, its rest is not parsed: a column of notes would slow down the import.
+# Only this much of a cell is parsed, unless it starts with a day or a range. A column of notes would slow the import.
 _START_LENGTH = 50
 
 
@@ -25,9 +26,8 @@ def find_stray_hours(cells: Sequence[str], surplus: int) -> str | None:
             return cell
         if _NUMBER.fullmatch(cell):
             continue
-        start = cell[:_START_LENGTH]
         try:
-            parts = parse_parts(cell if _DAY_OR_RANGE.search(start) else start)
+            parts = parse_parts(cell if _DAY_OR_RANGE.match(cell) else cell[:_START_LENGTH])
             if any(part.range or (part.days and part.is_off) for part in parts):
                 return cell
         except AmbiguousRangeError:
