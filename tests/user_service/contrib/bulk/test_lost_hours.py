@@ -99,6 +99,11 @@ def test_order_of_equal_overrides_does_not_matter():
         (" Tue, Wed 13-17,,", "Tue"),
         (" except Wednesdays,,", "except Wednesdays"),
         (" Di 13-17,,", "Di 13-17"),
+        (" Di-Fr 13-17,,", "Di-Fr 13-17"),
+        (" Dienstag 13-17,,", "Dienstag 13-17"),
+        (" mardi 13:00-17:00,,", "mardi 13:00-17:00"),
+        (" Thurs (online) 13-17,,", "Thurs (online) 13-17"),
+        (" Di-Do 13-17, Fr 9-12,,", "Di-Do 13-17"),
         # Rows that omit their empty cells are no wider than the header.
         (" Wed off", "Wed off"),
         (" 13:00-17:00", "13:00-17:00"),
@@ -123,7 +128,7 @@ def test_other_cell_of_a_well_formed_row_gets_no_warning(cell, end):
     assert import_lines(f"Name,Email,Intervals,Room{end}", f'Ida Holm,{IDA},"Mon 9-12, 13-17",{cell}{end}') == []
 
 
-@pytest.mark.parametrize("cells", ["555-0123,10-12", "+49 30 1234-56,", "Room 10-12,", "Sales,", ",10-12"])
+@pytest.mark.parametrize("cells", ["555-0123,10-12", "+49 30 1234-56,", "(030) 1234-0,", "Sales,", ",10-12"])
 def test_separator_at_the_end_of_a_row_gets_no_warning(cells):
     assert import_lines("Name,Email,Intervals,Phone,Room", f"Ida Holm,{IDA},Mon 9-12,{cells},") == []
 
@@ -144,9 +149,17 @@ def test_week_that_spills_into_a_last_column_without_a_header_is_told_to_use_quo
     assert "put quotes around" in error.lower()
 
 
-def test_long_rest_of_a_week_gets_a_warning():
-    rest = "Tuesday, Wednesday, Thursday and Friday 13:00-17:00"
-
+@pytest.mark.parametrize(
+    "rest",
+    [
+        "Tuesday, Wednesday, Thursday and Friday 13:00-17:00",
+        "and Tuesday, Wednesday, Thursday, Friday and Saturday 13:00-17:00",
+        "Thurs, Friday, Saturday and Sunday from 10:00 am to 2:00 pm",
+        "Weekends, Tuesdays, Wednesdays and Thursdays 13:00-17:00",
+        "Wednesday through Saturday: 10:00 a.m. through 12:00 p.m. and Sun 9-12",
+    ],
+)
+def test_long_rest_of_a_week_gets_a_warning(rest):
     [warning] = import_lines("Name;Email;Intervals;Phone", f"Ida Holm;{IDA};Mon 9-12; {rest}")
 
     assert f"{rest!r} is not imported" in warning

@@ -8,10 +8,10 @@ from user_service.timeparse import AmbiguousRangeError
 from user_service.timeparse.parts import parse_parts
 
 _DAY_NAMES = "|".join(name for day in DAYS for name in (day, day[:3]))
-_RANGE_PATTERN = r"^(?:[^\W\d]{2,3}\.? )?[\d.]{1,5} ?[-–] ?\d\d?(?![\d-])"  # also after a day in another language
+# After other digits, a range is the end of a phone number: "+49 30 1234-56".
+_RANGE_PATTERN = r"(?<!\S)(?<!\d )(?<!\d\) )[\d.:]{1,5} ?[-–] ?\d\d?(?![\d-])"
 _DAY_OR_RANGE = re.compile(rf"\b(?:{_DAY_NAMES})s?\b|{_RANGE_PATTERN}", re.IGNORECASE)
 _NUMBER = re.compile(r"[\d\s.,+()/–-]*")  # of a phone or a room
-# Only this much of a cell is parsed, unless it starts with a day or a range. A column of notes would slow the import.
 _START_LENGTH = 50
 
 
@@ -27,8 +27,10 @@ def find_stray_hours(cells: Sequence[str], surplus: int) -> str | None:
         if _NUMBER.fullmatch(cell):
             continue
         try:
-            parts = parse_parts(cell if _DAY_OR_RANGE.match(cell) else cell[:_START_LENGTH])
-            if any(part.range or (part.days and part.is_off) for part in parts):
+            if not _DAY_OR_RANGE.match(cell):
+                # A note fails at its start. Splitting it to its end would slow down the import.
+                next(parse_parts(cell[:_START_LENGTH]), None)
+            if any(part.range or (part.days and part.is_off) for part in parse_parts(cell)):
                 return cell
         except AmbiguousRangeError:
             return cell
