@@ -13,7 +13,7 @@ LONG_FILE = "tests/system/test_macos.py"
 
 def run_pytest(*arguments):
     """Without a path, pytest collects only two files here, to save time."""
-    options = ["--quiet", "-p", "no:cacheprovider", f"--override-ini=testpaths={GATE_FILE} {LONG_FILE}"]
+    options = ["--verbosity=-1", "-p", "no:cacheprovider", f"--override-ini=testpaths={GATE_FILE} {LONG_FILE}"]
     command = [sys.executable, "-m", "pytest", *options, *arguments]
     return subprocess.run(command, cwd=ROOT, capture_output=True, text=True, check=False).stdout
 
