@@ -28,7 +28,7 @@ def find_stray_hours(cells: Sequence[str], surplus: int) -> str | None:
             continue
         try:
             if not _DAY_OR_RANGE.match(cell):
-                # A note fails at its start. Splitting it to its end would slow down the import.
+                # Raises ValueError for free text. Parsing only its start keeps a column of long notes fast.
                 next(parse_parts(cell[:_START_LENGTH]), None)
             if any(part.range or (part.days and part.is_off) for part in parse_parts(cell)):
                 return cell
