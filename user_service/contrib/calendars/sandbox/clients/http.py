@@ -115,6 +115,12 @@ def get_origin(url: str) -> tuple[str | None, str | None, int | None]:
     return parsed.scheme, parsed.host, parsed.port or DEFAULT_PORTS.get(parsed.scheme or "")
 
 
+def _format_origin(url: str) -> str:
+    """Return a URL without its path and query, which can be secret."""
+    parsed = parse_url(url)
+    return Url(parsed.scheme, host=parsed.host, port=parsed.port).url
+
+
 def resolve_public_address(host: str, port: int, networks: tuple[Network, ...]) -> IPv4Address | IPv6Address:
     """Resolve a host to an IP address that is public or in one of the allowed `networks`.
 
@@ -141,10 +147,10 @@ def is_in_networks(address: IPv4Address | IPv6Address, networks: tuple[Network, 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class FetchResponse:
-    """The final response after redirects from `original_url` to `url`. `content` is empty unless it is a success."""
+    """The response from `url`, after any redirects. `content` is empty unless it is a success."""
 
     url: str
-    original_url: str
+    entered_url: str  # of the user's feed or account
     status: int
     headers: Mapping[str, str]
     content: bytes
@@ -159,10 +165,10 @@ class FetchResponse:
         if self.status == HTTPStatus.UNAUTHORIZED and not self.has_credentials:
             raise RetryableSyncError(f"{host} asks for a password.")
         if self.status == HTTPStatus.UNAUTHORIZED and not self.sent_credentials:
-            original_host = parse_url(self.original_url).host
+            entered, target = _format_origin(self.entered_url), _format_origin(self.url)
             raise UserActionRequired(
-                f"{original_host} redirects to {host}, which asks for a password. Yours is sent to {original_host} "
-                f"only: enter the address at {host} instead."
+                f"{entered} redirects to {target}, which asks for a password. "
+                f"Yours is sent to {entered} only: enter the address at {target} instead."
             )
         raise error_for_status(self.status, self.headers, host)
 
@@ -238,6 +244,7 @@ class Fetcher:
         deadline: float = inf,
     ) -> None:
         self.remaining_bytes = limits.max_bytes
+        self._entered_url = url
         self._limits = limits
         self._deadline = deadline
         self._auth = PasswordAuth(credentials) if credentials else None
@@ -258,9 +265,8 @@ class Fetcher:
 
     def fetch(self, method: str, url: str, headers: Mapping[str, str], body: bytes | None = None) -> FetchResponse:
         """Send a request and follow redirects. Only a 303 changes the method. Raise SyncError."""
-        original_url = url
         for _ in range(MAX_REDIRECTS + 1):
-            response = self._send(method, url, headers, body, original_url)
+            response = self._send(method, url, headers, body)
             location = response.headers.get("Location")
             if response.status not in _REDIRECT_STATUSES or location is None:
                 return response
@@ -272,9 +278,7 @@ class Fetcher:
             url = next_url
         raise RetryableSyncError(f"Its address redirects more than {MAX_REDIRECTS} times.")
 
-    def _send(
-        self, method: str, url: str, headers: Mapping[str, str], body: bytes | None, original_url: str
-    ) -> FetchResponse:
+    def _send(self, method: str, url: str, headers: Mapping[str, str], body: bytes | None) -> FetchResponse:
         host = parse_url(url).host or ""
         auth = self._auth if self.trusts(url) else None
         remaining_seconds = self._deadline - time.monotonic()
@@ -286,7 +290,7 @@ class Fetcher:
             with self._session.send(request, timeout=timeout, **self._send_options) as response:
                 return FetchResponse(
                     url=url,
-                    original_url=original_url,
+                    entered_url=self._entered_url,
                     status=response.status_code,
                     headers=response.headers,
                     content=self._read_body(response) if response.ok and not response.is_redirect else b"",

@@ -336,15 +336,16 @@ def test_wrong_password_is_rejected(stub_server: StubServer) -> None:
     assert rejection_reason(with_password(stub_server.url)) == "127.0.0.1 does not accept this username and password."
 
 
-def test_redirect_to_a_host_that_wants_the_password_names_that_host(stub_server: StubServer, settings: Any) -> None:
+@pytest.mark.parametrize("host", ["127.0.0.1", "127.0.0.2"], ids=["port", "host"])
+def test_redirect_to_a_server_that_wants_the_password_names_it_without_the_path(stub_server, settings, host):
     settings.CALENDAR_PRIVATE_NETWORKS = [ip_network("127.0.0.0/8")]
-    with StubServer("127.0.0.2") as other:
-        stub_server.behave = redirect(other.url)
+    with StubServer(host) as other:
+        stub_server.behave = redirect(f"{other.url}/{SECRET}?{SECRET}")
         other.behave = respond_with(b"", "401 Unauthorized")
 
-        assert rejection_reason(with_password(stub_server.url)) == (
-            "127.0.0.1 redirects to 127.0.0.2, which asks for a password. Yours is sent to 127.0.0.1 only: "
-            "enter the address at 127.0.0.2 instead."
+        assert rejection_reason(with_password(f"{stub_server.url}/{SECRET}")) == (
+            f"{stub_server.url} redirects to {other.url}, which asks for a password. "
+            f"Yours is sent to {stub_server.url} only: enter the address at {other.url} instead."
         )
         assert "Authorization" not in other.received[0].headers
 
@@ -555,6 +556,15 @@ def test_certificate_must_name_the_host(secure: StubServer, certificate: Path, r
 def test_certificate_must_be_trusted(secure: StubServer) -> None:
     assert failure(f"https://127.0.0.1:{port(secure)}/") == "127.0.0.1 has no valid certificate."
     assert not secure.received
+
+
+def test_redirect_from_http_to_https_names_the_scheme_to_enter(secure, stub_server, certificate, monkeypatch):
+    monkeypatch.setenv("REQUESTS_CA_BUNDLE", str(certificate))
+    url = f"https://127.0.0.1:{port(secure)}"
+    stub_server.behave = redirect(url)
+    secure.behave = respond_with(b"", "401 Unauthorized")
+
+    assert rejection_reason(with_password(stub_server.url)).endswith(f"enter the address at {url} instead.")
 
 
 def test_redirect_from_https_to_http_is_not_followed(
