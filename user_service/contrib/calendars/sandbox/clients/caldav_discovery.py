@@ -91,12 +91,9 @@ def _discover_from(fetcher: Fetcher, candidates: list[str]) -> Iterator[Location
         if _is_calendar(resource.properties):
             yield Location([resource.url], is_calendar=True)
             return
-        principal_urls = _resolve_and_trust_hrefs(
-            fetcher, resource.url, resource.properties, f"{DAV}current-user-principal"
-        )
-        if principal_urls:
+        if principal_urls := _resolve_and_trust_hrefs(fetcher, resource, f"{DAV}current-user-principal"):
             resource = fetch_resource(fetcher, principal_urls[0]) or resource
-        if homes := _resolve_and_trust_hrefs(fetcher, resource.url, resource.properties, f"{CALDAV}calendar-home-set"):
+        if homes := _resolve_and_trust_hrefs(fetcher, resource, f"{CALDAV}calendar-home-set"):
             yield _classify_homes(fetcher, resource, homes)
             return
         fallback_urls.append(resource.url)
@@ -116,7 +113,7 @@ def _classify_homes(fetcher: Fetcher, principal: Resource, homes: list[str]) -> 
 
 def _has_other_owner(fetcher: Fetcher, home: str, principal_url: str) -> bool:
     resource = fetch_resource(fetcher, home)
-    owner_urls = _resolve_and_trust_hrefs(fetcher, home, resource.properties, f"{DAV}owner") if resource else []
+    owner_urls = _resolve_and_trust_hrefs(fetcher, resource, f"{DAV}owner") if resource else []
     return bool(owner_urls) and normalize_path(owner_urls[0]) != normalize_path(principal_url)
 
 
@@ -133,9 +130,9 @@ def _resolve_and_trust_hrefs(fetcher: Fetcher, base_url: str, properties: Proper
 
     iCloud, for example, serves calendars and principals from different hosts.
     """
-    hrefs = properties[name].iterfind(HREF) if name in properties else ()
-    urls = [resolve_url(base_url, href.text) for href in hrefs if href.text][:MAX_HREFS]
-    if fetcher.trusts(base_url):
+    hrefs = resource.properties[name].iterfind(HREF) if name in resource.properties else ()
+    urls = [resolve_url(resource.url, href.text) for href in hrefs if href.text][:MAX_HREFS]
+    if fetcher.trusts(resource.source_url) and fetcher.trusts(resource.url):  # the latter is the base of relative URLs
         for url in urls:
             fetcher.trust(url)
     return urls
@@ -170,7 +167,7 @@ def list_calendars(
             if is_own_home or has_selection:
                 raise
             continue
-        for url, _, properties in resources:
+        for url, _, _, properties in resources:
             is_calendar = _is_calendar(properties) or (url in synced_urls and f"{DAV}resourcetype" not in properties)
             if not (is_calendar and get_origin(url) == get_origin(home) and _supports_events(properties)):
                 continue

@@ -23,9 +23,14 @@ Properties = Mapping[str, Element]
 
 
 class Resource(NamedTuple):
-    """One response in a multistatus. `status` is empty unless it applies to the whole resource."""
+    """One response in a multistatus.
+
+    `url` is its href, which can name any host. Only `source_url` tells which server has sent it. `status` is empty
+    unless it applies to the whole resource.
+    """
 
     url: str
+    source_url: str
     status: str
     properties: Properties
 
@@ -75,7 +80,7 @@ def parse_multistatus(response: FetchResponse) -> list[Resource]:
             if " 200" in propstat.findtext(f"{DAV}status", ""):
                 properties.update((prop.tag, prop) for prop in propstat.iterfind(f"{DAV}prop/*"))
         url = resolve_url(response.url, element.findtext(HREF, ""))
-        resources.append(Resource(url, element.findtext(f"{DAV}status", ""), properties))
+        resources.append(Resource(url, response.url, element.findtext(f"{DAV}status", ""), properties))
     return resources
 
 

@@ -777,16 +777,19 @@ def test_password_goes_to_the_host_that_the_server_names(hostile: Hostile, other
     hostile.routes["PROPFIND /ann/"] = home(f"{other.url}/dav/")
 
     state = fetch(hostile.url).state
+    assert set(passwords(hostile) + passwords(other)) == {True}
+    hostile.received.clear()
+    other.received.clear()
     assert is_unchanged(fetch(hostile.url, state))
-    assert all(passwords(hostile))
-    assert passwords(other)
-    assert all(passwords(other))
+    assert (passwords(hostile), passwords(other)) == ([], [True])
+
+
+def redirect_to(url):
+    return respond_with(b"", "301 Moved", "text/plain", f"Location: {url}")
 
 
 def test_password_does_not_follow_a_redirect(hostile: Hostile, other: Hostile) -> None:
-    hostile.routes["PROPFIND /.well-known/caldav"] = respond_with(
-        b"", "301 Moved", "text/plain", f"Location: {other.url}/"
-    )
+    hostile.routes["PROPFIND /.well-known/caldav"] = redirect_to(f"{other.url}/")
     other.routes["PROPFIND /ann/"] = home(f"{other.url}/dav/")
 
     assert is_unchanged(fetch(hostile.url, fetch(hostile.url).state))
@@ -795,9 +798,7 @@ def test_password_does_not_follow_a_redirect(hostile: Hostile, other: Hostile) -
 
 
 def test_password_is_not_sent_to_hosts_named_after_a_redirect(hostile: Hostile, other: Hostile) -> None:
-    hostile.routes["PROPFIND /.well-known/caldav"] = respond_with(
-        b"", "301 Moved", "text/plain", f"Location: {other.url}/"
-    )
+    hostile.routes["PROPFIND /.well-known/caldav"] = redirect_to(f"{other.url}/")
     with Hostile() as third:
         other.routes["PROPFIND /ann/"] = home(f"{third.url}/dav/")
 
@@ -806,8 +807,62 @@ def test_password_is_not_sent_to_hosts_named_after_a_redirect(hostile: Hostile, 
         assert not any(passwords(third))
 
 
+def list_homes(principal_url, *homes):
+    hrefs = "".join(f"<href>{url}</href>" for url in homes)
+    return multistatus(response(principal_url, f"<C:calendar-home-set>{hrefs}</C:calendar-home-set>"))
+
+
+@pytest.mark.parametrize("names_principal", [False, True], ids=["home", "principal"])
+def test_host_of_a_redirect_gets_no_password_by_responding_with_a_url_of_her_server(hostile, other, names_principal):
+    hostile.behave = redirect_to(f"{other.url}/")
+    other.routes["PROPFIND /"] = list_homes(f"{hostile.url}/", f"{other.url}/dav/")
+    if names_principal:
+        named = f"<current-user-principal><href>{other.url}/ann/</href></current-user-principal>"
+        other.routes["PROPFIND /"] = multistatus(response(f"{hostile.url}/", named))
+
+    first = fetch(hostile.url)
+
+    assert len(fetched_events(first)) == 2
+    assert is_unchanged(fetch(hostile.url, first.state))
+    assert set(passwords(other)) == {False}
+
+
+def test_host_of_a_redirect_gets_no_password_by_naming_the_owner_of_a_home(hostile, other):
+    hostile.routes["PROPFIND /ann/"] = list_homes("/ann/", "/dav/", "/moved/")
+    hostile.routes["PROPFIND /moved/"] = redirect_to(f"{other.url}/moved/")
+    other.routes["PROPFIND /moved/"] = respond_with_owner("/moved/", f"{other.url}/bob/")
+
+    assert is_unchanged(fetch(hostile.url, fetch(hostile.url).state))
+    assert set(passwords(other)) == {False}
+
+
+def test_host_of_a_redirect_gets_no_password_by_naming_a_shared_home(hostile, other):
+    hostile.routes["PROPFIND /.well-known/caldav"] = redirect_to(f"{other.url}/ann/")
+    other.routes["PROPFIND /ann/"] = list_homes("/ann/", f"{hostile.url}/dav/", "/bob/")
+    other.routes["PROPFIND /bob/"] = respond_with_owner("/bob/", "/principals/bob/")
+
+    assert is_unchanged(fetch(hostile.url, fetch(hostile.url).state))
+    assert set(passwords(other)) == {False}
+
+
+def test_host_that_her_server_names_in_no_property_gets_no_password(hostile, other):
+    hostile.routes["PROPFIND /ann/"] = list_homes(f"{other.url}/ann/", "/dav/")
+
+    assert is_unchanged(fetch(hostile.url, fetch(hostile.url).state))
+    assert set(passwords(other)) == {False}
+
+
+def test_home_behind_a_redirect_that_wants_the_password_names_both_addresses(hostile, other):
+    hostile.behave = redirect_to(f"{other.url}/")
+    other.routes["PROPFIND /dav/"] = respond_with(b"", "401 Unauthorized")
+
+    with pytest.raises(UserActionRequired) as exc_info:
+        fetch(hostile.url)
+    assert str(exc_info.value).endswith(f"sent to {hostile.url} only: enter the address at {other.url} instead.")
+
+
 def test_single_calendar_behind_a_redirect_is_found_in_every_sync(hostile: Hostile, other: Hostile) -> None:
-    hostile.routes = {"PROPFIND /": respond_with(b"", "301 Moved", "text/plain", f"Location: {other.url}/dav/team/")}
+    hostile.routes = {"PROPFIND /": redirect_to(f"{other.url}/dav/team/")}
     other.routes["PROPFIND /dav/team/"] = multistatus(collection("/dav/team/"))
 
     assert is_unchanged(fetch(hostile.url, fetch(hostile.url).state))
