@@ -125,8 +125,8 @@ def _get_emails(properties: Properties) -> list[str]:
     return emails[:MAX_HREFS]
 
 
-def _resolve_and_trust_hrefs(fetcher: Fetcher, base_url: str, properties: Properties, name: str) -> list[str]:
-    """Return the URLs in a property. If the server that lists them is trusted with the password, so are they.
+def _resolve_and_trust_hrefs(fetcher: Fetcher, resource: Resource, name: str) -> list[str]:
+    """Return the URLs in a property. If the server that has sent it is trusted with the password, so are they.
 
     iCloud, for example, serves calendars and principals from different hosts.
     """
@@ -147,8 +147,11 @@ def list_calendars(
     calendar in `synced_urls` is returned even if the server temporarily omits its resource type.
 
     Raises:
-        ResourceNotFound: The user's own list of selected calendars has not arrived, or no such list has.
-        SyncError: Another request has failed.
+        ResourceNotFound: The server did not list a home, for example with a 403 or a 404, and the sync needs that home.
+            Either it is the user's only own home, and has one of `selected_paths`. Or it should have calendars to
+            sync, and no other home has any.
+        SyncError: A request failed in another way. A temporary failure is ignored if the home is a colleague's, and
+            has none of `selected_paths`.
     """
     calendars = {}
     not_found = None
