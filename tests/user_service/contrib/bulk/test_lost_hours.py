@@ -107,8 +107,11 @@ def test_order_of_equal_overrides_does_not_matter():
         # Rows that omit their empty cells are no wider than the header.
         (" Wed off", "Wed off"),
         (" 13:00-17:00", "13:00-17:00"),
+        (" 13-17", "13-17"),
+        (", 13-17", "13-17"),
+        (" 1-5,0123", "1-5"),
         (" Tue, Wed 13-17", "Wed 13-17"),
-        (" 13-17, Fri 9-12", "Fri 9-12"),
+        (" 13-17, Fri 9-12", "13-17"),
     ],
 )
 def test_week_that_is_cut_at_the_separator_gets_a_warning(client, header, separator, rest, lost):
@@ -122,15 +125,75 @@ def test_week_that_is_cut_at_the_separator_gets_a_warning(client, header, separa
 
 @pytest.mark.parametrize("end", ["", ","])
 @pytest.mark.parametrize(
-    "cell", ["10-12", '"10-12, 14-16"', "1-5", "1.10 – 1.12", "Room 10-12", "+46 8 10-12", "none", "de", "Sun", ""]
+    "cell",
+    [
+        *("+49 30 1234-56", "+46 8 10-12", "555-0123", "1234-56"),
+        *("2030-01-08", "08.01.2030", "1/8/2030 9:00 AM", "2030-01-08T10:00:00-05:00", "10:00"),
+        *("Tuesday", "Sun", "Room 10-12", "Prefers Mon 9-12", "none", "de", ""),
+    ],
 )
 def test_other_cell_of_a_well_formed_row_gets_no_warning(cell, end):
     assert import_lines(f"Name,Email,Intervals,Room{end}", f'Ida Holm,{IDA},"Mon 9-12, 13-17",{cell}{end}') == []
 
 
-@pytest.mark.parametrize("cells", ["555-0123,10-12", "+49 30 1234-56,", "(030) 1234-0,", "Sales,", ",10-12"])
+@pytest.mark.parametrize("cells", ["555-0123,10-12", "+49 30 1234-56,", "(030) 1234-0,", "Sales,"])
 def test_separator_at_the_end_of_a_row_gets_no_warning(cells):
     assert import_lines("Name,Email,Intervals,Phone,Room", f"Ida Holm,{IDA},Mon 9-12,{cells},") == []
+
+
+@pytest.mark.parametrize("cell", ["10-12", "10-12, 14-16", "1-5", "1.10 – 1.12", "12:00-13:00"])
+def test_cell_that_reads_as_hours_is_reported_whatever_its_header(client, cell):
+    [warning] = import_lines("Name,Email,Intervals,Room", f'Ida Holm,{IDA},Mon 9-12,"{cell}"')
+
+    assert warning == (
+        f"line 2: warning: {cell!r} is not imported, because it is outside the column 'Intervals'. "
+        "If it belongs there, write the whole week in one cell, with quotes around it. If not, ignore this warning."
+    )
+    assert get_week(client) == ["mon 09:00-12:00"]
+
+
+def list_users(count, rest):
+    return [f"User {number},user{number}@example.org,Mon 9-17,{rest}" for number in range(count)]
+
+
+@pytest.mark.parametrize(
+    ("count", "others"),
+    [
+        (2, "1 (4)"),
+        (11, "10 (4, 5, 6, 7, 8, 9, 10, 11, 12, 13)"),
+        (BATCH_SIZE + 1, f"{BATCH_SIZE} (4, 5, 6, 7, 8, 9, 10, 11, 12, 13, ...)"),
+    ],
+)
+def test_table_gets_one_warning_that_counts_its_other_lines(count, others):
+    [warning] = import_lines(
+        "Name,Email,Availability,Lunch break", f"Ida Holm,{IDA},Mon 9-12,", *list_users(count, "12:00-13:00")
+    )
+
+    assert warning.startswith("line 3: warning: '12:00-13:00' is not imported")
+    assert warning.endswith(f" Other lines with such a cell: {others}.")
+
+
+def test_each_table_of_a_file_gets_its_own_warning():
+    first, second = import_lines(
+        "Name,Email,Intervals,Room",
+        *list_users(2, "10-12"),
+        "",
+        "Name,Email,Availability,Phone",
+        f"Ida Holm,{IDA},Mon 9-12, 13-17",
+    )
+
+    assert first.startswith("line 2: warning: '10-12' is not imported")
+    assert second.startswith("line 6: warning: '13-17' is not imported")
+
+
+def test_invalid_row_is_not_counted_in_the_warning():
+    error, warning = import_lines(
+        "Name,Email,Intervals,Phone", "Ole,ole@,Mon 9-12, 14-18", f"Ida Holm,{IDA},Mon 9-12, 13-17", code=1
+    )
+
+    assert error.startswith("line 2: email")
+    assert warning.startswith("line 3: warning: '13-17' is not imported")
+    assert "Other lines" not in warning
 
 
 def test_last_column_without_a_header_is_told_to_get_one():

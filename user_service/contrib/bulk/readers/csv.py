@@ -17,7 +17,7 @@ from user_service.contrib.bulk.readers.columns import Column
 from user_service.contrib.bulk.readers.headers import Role, is_secondary
 from user_service.contrib.bulk.readers.layout import Layout, select_layout
 from user_service.contrib.bulk.readers.rows import ParsedRow, build_error_row, skip_if_without_email, validate_row
-from user_service.contrib.bulk.readers.stray_hours import find_stray_hours
+from user_service.contrib.bulk.readers.stray_hours import find_stray_hours, format_stray_hours_warning
 from user_service.contrib.bulk.readers.table import CSVRow, Table, iter_tables
 from user_service.contrib.bulk.readers.values import extract_emails, normalize_name, validate_decoded
 from user_service.contrib.bulk.serializers import OptionalNameImportSerializer
@@ -71,6 +71,9 @@ def _read_table(table: Table, layout: Layout) -> Iterator[ImportRow]:
     serializer = OptionalNameImportSerializer()
     # Address books number their email columns: "E-mail 1", "E-mail 2".
     is_address_book = any(re.search(r"\d", column.header.text) for column in layout.person.emails)
+    week_column = layout.week_column
+    first_stray_cell = ""
+    stray_lines = []
     for csv_row in chain(table.first_rows, table.further_rows):
         if csv_row.may_be_heading and csv_row.follows_empty_row:
             yield ImportRow(csv_row.line, warnings=[f"{max(csv_row.cells)!r} is skipped as a heading."])
@@ -82,7 +85,14 @@ def _read_table(table: Table, layout: Layout) -> Iterator[ImportRow]:
             errors, row = row.errors, validate_row(csv_row.line, serializer, partial(parse, skips_availability=True))
             if not row.errors:
                 row.warnings.append(f"The availability is not imported. {format_error(errors[0])}")
+        cells_after_week = csv_row.cells[week_column.index + 1 :] if week_column else []
+        if row.values and (stray_cell := find_stray_hours(cells_after_week, csv_row.width - table.header.width)):
+            first_stray_cell = first_stray_cell or stray_cell
+            stray_lines.append(row.line)
         yield skip_if_without_email(row) if is_address_book else row
+    if week_column and stray_lines:
+        warning = format_stray_hours_warning(first_stray_cell, week_column.header.text, stray_lines[1:])
+        yield ImportRow(stray_lines[0], warnings=[warning])
 
 
 def _validate_cells(header: CSVRow, row: CSVRow, *, has_week: bool) -> None:
@@ -103,8 +113,7 @@ def _validate_cells(header: CSVRow, row: CSVRow, *, has_week: bool) -> None:
 
 def _parse_row(layout: Layout, header: CSVRow, row: CSVRow, *, skips_availability: bool = False) -> ParsedRow:
     """Convert a row to serializer data. Raise ParseError, ValidationError or UnicodeEncodeError."""
-    week_column = layout.fields.get("intervals") or layout.fields.get("availability")
-    _validate_cells(header, row, has_week=week_column is not None)
+    _validate_cells(header, row, has_week=layout.week_column is not None)
     cells = row.cells + [""] * (len(layout.columns) - len(row.cells))
     data: dict[str, Any] = {kind: cells[column.index] for kind, column in layout.fields.items() if cells[column.index]}
     availability = data.pop("availability", "")
@@ -132,11 +141,6 @@ def _parse_row(layout: Layout, header: CSVRow, row: CSVRow, *, skips_availabilit
         data["availability"] = {"intervals": _parse_intervals(intervals, warnings)}
         if availability and not data["availability"]["intervals"]:  # a remark such as "Fridays off" is not a week
             raise ValidationError({"intervals": [f"{availability!r} has no times."]})
-    if week_column and (stray := find_stray_hours(row.cells[week_column.index + 1 :], row.width - header.width)):
-        warnings.append(
-            f"{stray!r} is not imported, because it is outside the column {week_column.header.text!r}. "
-            "If it belongs there, write the whole week in one cell, with quotes around it."
-        )
     return ParsedRow(data, emails[1:], warnings)
 
 

@@ -28,6 +28,10 @@ class Layout(NamedTuple):
     person: Person
     fields: dict[str, Column]
 
+    @property
+    def week_column(self) -> Column | None:
+        return self.fields.get("intervals") or self.fields.get("availability")
+
 
 def select_layout(table: Table, choices: ColumnChoices) -> Layout:
     """Select the columns to import. If they are missing or in doubt, raise a FileFormatError with the candidates."""
