@@ -15,6 +15,7 @@ from django.http import HttpRequest, HttpResponse, HttpResponseBase, HttpRespons
 from django.middleware import common
 from django.middleware.gzip import GZipMiddleware
 from django.urls import resolve
+from django.utils.cache import patch_cache_control
 from django.utils.deprecation import MiddlewareMixin
 from django.utils.module_loading import import_string
 from rest_framework.exceptions import ParseError
@@ -127,8 +128,9 @@ class AuditMiddleware:
         authentication.reset_auth_context()
         audit.request_objects.set(())
         response = self._get_response(request)
-        if authentication.AUTH_HEADER in request.headers or authentication.SESSION_COOKIE in request.COOKIES:
-            response.headers.setdefault("Cache-Control", "private")  # a shared cache must not serve it to others
+        has_token = authentication.AUTH_HEADER in request.headers or authentication.SESSION_COOKIE in request.COOKIES
+        if has_token and response.get("Cache-Control") != "no-store":
+            patch_cache_control(response, private=True)  # a shared cache must not serve it to others
         if response.status_code in _DENIED_STATUSES or authentication.acts_on_other_user.get():
             action = f"{request.method} {request_context.get_route(request)}"
             token_id = authentication.audit_token_id.get()

@@ -3,6 +3,7 @@
 from collections.abc import Callable, Iterator
 from datetime import date, timedelta
 from urllib.parse import urlsplit
+from uuid import uuid4
 
 import pytest
 
@@ -86,6 +87,17 @@ def test_a_change_needs_the_current_version_and_no_older_one(proxy: Proxy) -> No
 
     assert first.status_code == 200
     assert_problem(second, 412, code="precondition-failed")
+
+
+def test_a_change_is_not_hidden_by_a_cache(proxy: Proxy) -> None:
+    """Apache drops only the URL that was changed from its cache."""
+    email = f"cached-{uuid4().hex}@example.org"
+    proxy.request("POST", "/users", json={"email": email, "name": "Cyd", "timezone": "Europe/Berlin"})
+    assert proxy.request("GET", f"/users/{email}/availability").json()["timezone"] == "Europe/Berlin"
+
+    assert proxy.request("PATCH", f"/users/{email}", json={"timezone": "Europe/Paris"}).status_code == 200
+
+    assert proxy.request("GET", f"/users/{email}/availability").json()["timezone"] == "Europe/Paris"
 
 
 def test_the_largest_requests_reach_the_service(proxy: Proxy) -> None:

@@ -1,4 +1,4 @@
-"""nginx or Apache with the lines of compose/README.md, TLS, and compressed JSON."""
+"""nginx or Apache with the lines of compose/README.md, TLS, and compressed JSON. Apache caches `/users/cached...`."""
 
 import re
 from pathlib import Path
@@ -33,6 +33,9 @@ AROUND = {
     "apache2": """
         LoadModule mpm_event_module /usr/lib/apache2/modules/mod_mpm_event.so
         LoadModule authz_core_module /usr/lib/apache2/modules/mod_authz_core.so
+        LoadModule cache_module /usr/lib/apache2/modules/mod_cache.so
+        LoadModule cache_socache_module /usr/lib/apache2/modules/mod_cache_socache.so
+        LoadModule socache_shmcb_module /usr/lib/apache2/modules/mod_socache_shmcb.so
         LoadModule filter_module /usr/lib/apache2/modules/mod_filter.so
         LoadModule deflate_module /usr/lib/apache2/modules/mod_deflate.so
         LoadModule proxy_module /usr/lib/apache2/modules/mod_proxy.so
@@ -46,6 +49,8 @@ AROUND = {
         ErrorLog /dev/stderr
         Listen 127.0.0.1:PORT
         AddOutputFilterByType DEFLATE application/json
+        CacheSocache shmcb
+        CacheEnable socache /users/cached
         SERVER
     """,
 }
