@@ -65,6 +65,7 @@ _KNOWN_METHODS = {"GET", "HEAD", "POST", "PUT", "PATCH", "DELETE", "OPTIONS"}
 _HEALTH_ROUTES = {
     f"/{prefix}{path}" for prefix in settings.PATH_PREFIXES.values() for path in ("health", "health/live")
 }
+MONITORING_PATHS = {*_HEALTH_ROUTES, "/metrics"}
 _ACCESS_LOG_FORMAT = (
     "%(method)s %(route)s %(status)d %(milliseconds).1fms, of which %(downstream_milliseconds).1fms downstream"
 )
@@ -148,7 +149,7 @@ def _get_audit_objects(request: HttpRequest) -> list[audit.AuditObject]:
     return list(objects.values())
 
 
-_IPV4_HOST = re.compile(r"\d+(\.\d+){3}(:\d+)?")
+_IP_HOST = re.compile(r"(\d+(\.\d+){3}|\[[\dA-Fa-f:.]+\])(:\d+)?")
 
 
 class CommonMiddleware(common.CommonMiddleware):
@@ -160,8 +161,8 @@ class CommonMiddleware(common.CommonMiddleware):
             unquote(request.META.get("RAW_URI", "").partition("?")[0], errors="strict")
         except UnicodeDecodeError:  # Django would treat the invalid escapes as literal text
             raise WrappedAPIError(ParseError("The path is not UTF-8: é is %C3%A9, for example.")) from None
-        if request.path_info == "/metrics" and _IPV4_HOST.fullmatch(request.headers.get("Host", "")):
-            return None  # Prometheus uses each container's address. Unlike a name, that allows no DNS rebinding.
+        if request.path_info in MONITORING_PATHS and _IP_HOST.fullmatch(request.headers.get("Host", "")):
+            return None  # monitors use each container's address. Unlike a name, that allows no DNS rebinding
         if redirect := super().process_request(request):
             return redirect
         stripped_path = request.path_info.rstrip("/")
@@ -182,7 +183,6 @@ class CommonMiddleware(common.CommonMiddleware):
 
 
 MAX_REQUEST_LINE_BYTES = 64 * 1024
-MONITORING_PATHS = {*_HEALTH_ROUTES, "/metrics"}  # these must also work under overload
 SMALL_BODY_BYTES = 16 * 1024
 SMALL_RESPONSE_BYTES = 64 * 1024
 MAX_RESPONSE_BYTES_IN_FLIGHT = 64 * 1024 * 1024
@@ -209,7 +209,7 @@ class LoadSheddingMiddleware:
             detail = f"A request line can have at most {MAX_REQUEST_LINE_BYTES} bytes. Send more in the body of a POST."
             error = APIProblem(detail, "request-line-too-long", HTTPStatus.REQUEST_URI_TOO_LONG)
             return problem_response(request, error)
-        if request.path_info in MONITORING_PATHS:
+        if request.path_info in MONITORING_PATHS:  # these must also work under overload
             return self._get_response(request)
         if self._requests_in_flight - permits.waiting >= settings.MAX_IN_FLIGHT:
             raise WrappedAPIError(Overloaded())

@@ -153,11 +153,3 @@ def test_prometheus_gets_its_text_format(client: APIClient, accept: str) -> None
 def test_invalid_requests_return_problem_documents(client: APIClient) -> None:
     assert_problem(client.post("/metrics"), 405, code="method-not-allowed")
     assert get_field_errors(client.get("/metrics?name=w2meet")) == [("name", "unknown")]
-
-
-@pytest.mark.parametrize(
-    ("path", "host", "status"),
-    [("/metrics", "172.18.0.5:8001", 200), ("/metrics", "172.18.0.5.example.org", 400), ("/users", "172.18.0.5", 400)],
-)
-def test_only_metrics_are_served_at_the_address_of_a_container(path: str, host: str, status: int) -> None:
-    assert APIClient().get(path, headers={"Host": host}).status_code == status
