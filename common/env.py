@@ -87,7 +87,8 @@ def url(name: str, schemes: tuple[str, str] = ("http", "https")) -> str:
     value = string(name, "")
     if value and not _parse_origin(value, schemes):
         prefixes = " or ".join(f"{scheme}://" for scheme in schemes)
-        raise ImproperlyConfigured(f"{name} must be an address that begins with {prefixes}, with a host.")
+        hint = " A password in it must be percent-encoded." if "@" in value else ""
+        raise ImproperlyConfigured(f"{name} must be an address that begins with {prefixes}, with a host.{hint}")
     return value.rstrip("/")
 
 

@@ -84,13 +84,15 @@ def split_url(text: str) -> SplitResult:
 def _parse(text: str) -> RedisURL:
     url = split_url(text)
     scheme = _SCHEME_PATTERN.fullmatch(url.scheme)
-    # A fragment, an @ in the query, or whitespace indicates a password that is not percent-encoded.
-    if not scheme or url.fragment or "@" in url.query or re.search(r"\s", text):
+    credentials, _, hosts = url.netloc.rpartition("@")
+    # A /, ? or # in a password ends the hosts before their @. Only the path of a socket can have an @ of its own.
+    is_socket = url.scheme == "unix" and not hosts
+    is_password_cut = "@" in url.query + url.fragment or ("@" in url.path and not is_socket)
+    if scheme and (is_password_cut or re.search(r"[][\s]", credentials)):
+        raise InvalidRedisURLError("a password must be percent-encoded, such as %2F for / and %23 for #")
+    if not scheme or url.fragment or re.search(r"\s", text):
         raise InvalidRedisURLError(_FORMAT_HINT)
     kind = scheme[2] or STANDALONE
-    credentials, _, hosts = url.netloc.rpartition("@")
-    if set("[]") & set(credentials):
-        raise InvalidRedisURLError(_FORMAT_HINT)
     if kind != STANDALONE and "@" in credentials:
         raise InvalidRedisURLError(
             "user and password come once, before the first host; an @ in a password is written %40"

@@ -157,6 +157,16 @@ def test_error_about_an_invalid_url_hides_the_password(set_variable: Callable[[s
     assert "secret" not in str(exc_info.value)
 
 
+@pytest.mark.parametrize("character", "/?#")
+def test_password_that_breaks_the_url_of_a_mail_server_is_told_to_be_encoded(set_variable, character):
+    set_variable(f"smtp://ann:secret{character}1@mail.example.org:587")
+
+    with pytest.raises(ImproperlyConfigured, match="must be percent-encoded") as exc_info:
+        env.mail_server(NAME)
+
+    assert "secret" not in str(exc_info.value)
+
+
 @pytest.mark.parametrize(
     ("variables", "address"),
     [

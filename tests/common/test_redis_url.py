@@ -13,6 +13,7 @@ from common.redis_url import EXAMPLES, parse_redis_url
 from tests.support.servers import ROOT
 
 SECRET = "s3cret"
+PERCENT_ENCODE = "a password must be percent-encoded"
 TWO_SENTINELS = (("one", 26379), ("two", 26380))
 TWO_NODES = (("one", 6379), ("::1", 7000))
 
@@ -29,6 +30,8 @@ TWO_NODES = (("one", 6379), ("::1", 7000))
         ("redis://one?protocol=2", {"query": "protocol=2"}),
         ("unix:///run/redis.sock?db=1", {"kind": "", "hosts": (), "path": "/run/redis.sock", "query": "db=1"}),
         ("unix://u:p%40ss@/run/redis.sock", {"username": "u", "password": "p@ss", "path": "/run/redis.sock"}),
+        ("unix:///run/redis@6379.sock", {"password": "", "path": "/run/redis@6379.sock"}),
+        ("unix://:p@/run/redis@6379.sock", {"password": "p", "path": "/run/redis@6379.sock"}),
         ("redis+sentinel://one,two:26380/name", {"kind": "sentinel", "hosts": TWO_SENTINELS, "service": "name"}),
         ("redis+sentinel://one/my-master.1", {"service": "my-master.1", "database": 0}),
         ("redis+sentinel://one/name/3", {"service": "name", "database": 3, "is_encrypted": False}),
@@ -62,9 +65,15 @@ def test_every_example_is_valid(address: str) -> None:
         ("redis://:s3cret@[::1", "it must be like one of these"),
         ("redis://one/0#s3cret", "it must be like one of these"),
         # Passwords that are not percent-encoded.
-        ("redis://:a?s3cret@one/0", "it must be like one of these"),
-        ("redis+cluster://:a#s3cret@one,two", "it must be like one of these"),
-        ("redis://:a/s3cret@one/0", "it must end with the number of a database"),
+        ("redis://:a?s3cret@one/0", PERCENT_ENCODE),
+        ("redis+cluster://:a#s3cret@one,two", PERCENT_ENCODE),
+        ("redis://:ab/s3cret+ef=@127.0.0.1:6379/0", PERCENT_ENCODE),
+        ("redis://:s3cret@/b@one/0", PERCENT_ENCODE),
+        ("redis+sentinel://:a/s3cret@one/name", PERCENT_ENCODE),
+        ("unix://:a/s3cret@/run/redis.sock", PERCENT_ENCODE),
+        ("redis://:[s3cret]@one", PERCENT_ENCODE),
+        ("redis://:a s3cret@one", PERCENT_ENCODE),
+        # Other mistakes.
         ("redis://", "each host must be a name"),
         ("redis://:s3cret@/0", "each host must be a name"),
         ("redis://:s3cret@one:0", "each host must be a name"),
