@@ -150,11 +150,10 @@ class FetchResponse:
     """The response from `url`, after any redirects. `content` is empty unless it is a success."""
 
     url: str
-    entered_url: str  # of the user's feed or account
     status: int
     headers: Mapping[str, str]
     content: bytes
-    has_credentials: bool
+    credentials_url: str | None  # the feed or account for which the user has entered credentials, if any
     sent_credentials: bool
 
     def raise_for_status(self) -> None:
@@ -162,10 +161,10 @@ class FetchResponse:
         if 200 <= self.status < 300:
             return
         host = parse_url(self.url).host or ""
-        if self.status == HTTPStatus.UNAUTHORIZED and not self.has_credentials:
-            raise RetryableSyncError(f"{host} asks for a password.")
         if self.status == HTTPStatus.UNAUTHORIZED and not self.sent_credentials:
-            entered, target = _format_origin(self.entered_url), _format_origin(self.url)
+            if self.credentials_url is None:
+                raise RetryableSyncError(f"{host} asks for a password.")
+            entered, target = _format_origin(self.credentials_url), _format_origin(self.url)
             raise UserActionRequired(
                 f"{entered} redirects to {target}, which asks for a password. "
                 f"Yours is sent to {entered} only: enter the address at {target} instead."
@@ -244,10 +243,10 @@ class Fetcher:
         deadline: float = inf,
     ) -> None:
         self.remaining_bytes = limits.max_bytes
-        self._entered_url = url
         self._limits = limits
         self._deadline = deadline
         self._auth = PasswordAuth(credentials) if credentials else None
+        self._credentials_url = url if credentials else None
         self._trusted_origins = {get_origin(url)}
         self._session = PublicSession(policy.networks)
         self._send_options: dict[str, Any] = {"stream": True, "verify": policy.ca_bundle or True}
@@ -290,11 +289,10 @@ class Fetcher:
             with self._session.send(request, timeout=timeout, **self._send_options) as response:
                 return FetchResponse(
                     url=url,
-                    entered_url=self._entered_url,
                     status=response.status_code,
                     headers=response.headers,
                     content=self._read_body(response) if response.ok and not response.is_redirect else b"",
-                    has_credentials=self._auth is not None,
+                    credentials_url=self._credentials_url,
                     sent_credentials=auth is not None,
                 )
         except socket.gaierror:

@@ -23,14 +23,10 @@ Properties = Mapping[str, Element]
 
 
 class Resource(NamedTuple):
-    """One response in a multistatus.
+    """One response in a multistatus. `status` is empty unless it applies to the whole resource."""
 
-    `url` is its href, which can name any host. Only `source_url` tells which server has sent it. `status` is empty
-    unless it applies to the whole resource.
-    """
-
-    url: str
-    source_url: str
+    url: str  # its href, which can name any host
+    source_url: str  # where the multistatus has come from, after any redirects
     status: str
     properties: Properties
 
