@@ -1,21 +1,29 @@
 """The organizer changes the days or hours of a poll while Dora has its grid open."""
 
+import json
+from contextlib import contextmanager
 from datetime import timedelta
 
 import pytest
+from cryptography.fernet import Fernet
 
-from tests.support.browser import SWITCH_TAB
+from tests.support.accessibility import assert_accessible
+from tests.support.browser import PHONE, SWITCH_TAB, TIMEZONE, get_center
 from tests.support.browser_drivers import button, field, hour, link, text
-from tests.support.event_page import DAY, Event
-from tests.support.servers import eventually
+from tests.support.event_page import DAY, Event, hour_cell
+from tests.support.mail_server import MailServer
+from tests.support.releases import OldService, unpack_release
+from tests.support.servers import Service, System, eventually, free_port
 
 pytestmark = pytest.mark.extended
 
 NEXT_DAY = DAY + timedelta(days=1)
 NAME = field("Your name")
 CHECK_MARKS = "The days or hours have changed. Check your marks."
-RELOAD = "The days or hours have changed. Reload the page to see them."
+SHOW_HOURS = button("Show the new hours")
 SAVED = "//*[@data-state][normalize-space()='Saved']"
+HEATMAP = "//*[@id='heatmap']//table[@role='grid']"
+SMALL_PHONE = PHONE | {"viewport": {"width": 390, "height": 664}}
 BLOCK_STORAGE = "void (Storage.prototype.setItem = () => { throw new DOMException('Full', 'QuotaExceededError'); })"
 # `fetch` is the browser's, but a POST waits until the test calls `release`, or fails while `isOffline` is set.
 DELAY_SAVES = """void ((send) => {
@@ -30,8 +38,7 @@ DELAY_SAVES = """void ((send) => {
 })(window.fetch)"""
 # Drivers accept that dialog by themselves. The name of a window outlasts its page.
 RECORD_PROMPT = "addEventListener('beforeunload', (event) => { if (event.defaultPrevented) window.name = 'asked'; })"
-POINTER = """void document.querySelector("[data-painter] td[tabindex]").dispatchEvent(
-  new PointerEvent("{}", {{ bubbles: true, isPrimary: true, pointerType: "mouse" }}))"""
+AFTER_TWO_FRAMES = "new Promise((resolve) => requestAnimationFrame(() => requestAnimationFrame(resolve)))"
 
 
 @pytest.fixture
@@ -46,17 +53,24 @@ def tick(tab):
     """Let the page ask for news, which it must take without a reload."""
     listen = 'document.addEventListener("sectionsreplaced", () => { window.hasNews = true; })'
     tab.evaluate(f"(window.hasNews = false, {listen}, {SWITCH_TAB})")
-    eventually(lambda: tab.evaluate("window.hasNews"), "the news")
-    after_timers = "new Promise((resolve) => setTimeout(resolve))"
-    assert tab.evaluate(f"{after_timers}.then(() => window.hasNews && !document.documentElement.hidden)")
+    eventually(lambda: tab.evaluate("window.hasNews !== false"), "the news")
+    assert tab.evaluate(f"{AFTER_TWO_FRAMES}.then(() => window.hasNews && !document.documentElement.hidden)")
 
 
-def wait_for_new_grid(tab, script=SWITCH_TAB):
+@contextmanager
+def next_page(tab):
     tab.evaluate(RECORD_PROMPT)
-    tab.evaluate(f"void (document.querySelector('[data-painter]').dataset.old = '', {script})")
+    tab.evaluate("void (document.querySelector('[data-painter]').dataset.old = '')")
+    yield
     tab.wait_for("//*[@data-painter][not(@data-old)]//td[@tabindex][not(@hidden)]")
     eventually(lambda: tab.evaluate("document.readyState") == "complete", "the page's scripts")
     assert tab.evaluate("window.name") == "", "the browser has asked whether to leave the page"
+
+
+def show_new_grid(tab, xpath=SHOW_HOURS):
+    tick(tab)
+    with next_page(tab):
+        tab.click(xpath)
 
 
 def list_marks(tab):
@@ -67,39 +81,270 @@ def get_notice(tab):
     return tab.evaluate("document.querySelector('main').innerText.match(/The days or hours.*/)?.[0] ?? ''")
 
 
+def call(tab, xpath, method):
+    return tab.evaluate(f"document.evaluate({json.dumps(xpath)}, document).iterateNext().{method}")
+
+
+def get_box(tab, xpath):
+    return call(tab, xpath, "getBoundingClientRect().toJSON()")
+
+
+def is_in_view(tab, xpath):
+    box = get_box(tab, xpath)
+    return box["top"] >= 0 and box["bottom"] <= tab.evaluate("innerHeight")
+
+
+def list_dates(*offsets):
+    return [str(DAY + timedelta(days=offset)) for offset in offsets]
+
+
+def answer(tab, *times):
+    """Save a response. The next page starts with the results."""
+    tab.fill(NAME, "Dora")
+    for time in times:
+        tab.click(hour(time))
+    tab.click(button("Save"))
+    tab.wait_for(HEATMAP)
+
+
+# What news leaves alone.
+
+
+@pytest.mark.parametrize("is_flash_shown", [True, False], ids=["after Save", "on a later visit"])
+def test_grid_that_she_is_marking_stays_in_place_and_takes_no_tap(tab, poll, is_flash_shown):
+    tab.resize(500, 664)
+    answer(tab, "9 AM")
+    if not is_flash_shown:
+        tab.open(poll.link)
+        tab.wait_for(HEATMAP)
+    call(tab, hour("12 PM"), "scrollIntoView({ block: 'center' })")
+    before = get_box(tab, hour("4 PM"))
+    poll.call("PATCH", end="18:00")
+
+    tick(tab)
+
+    tab.wait_for(f"{HEATMAP}//th[normalize-space()='5 PM']")
+    assert get_box(tab, hour("4 PM"))["top"] == pytest.approx(before["top"], abs=2)
+    tab.click_at(before["x"] + 20, before["y"] + 10)
+    assert list_marks(tab) == [f"{DAY}.09"]
+    with next_page(tab):
+        tab.click(SHOW_HOURS)
+    tab.wait_for(HEATMAP)
+    assert is_in_view(tab, hour("12 PM"))
+    tab.click(hour("12 PM"))
+    tab.wait_for(SAVED)
+    eventually(lambda: poll.hours("Dora") == ["09:00-10:00", "12:00-13:00"], "her tap")
+
+
+@pytest.mark.parametrize("has_answered", [True, False], ids=["above the grid", "below the grid"])
+def test_reader_of_the_heat_map_is_not_scrolled_away(tab, poll, has_answered):
+    poll.respond("Ben", "10:00", "11:00")
+    tab.resize(500, 664)
+    tab.open(poll.link)
+    if has_answered:
+        answer(tab, "9 AM")
+        tab.open(poll.link)
+        tab.wait_for(HEATMAP)
+    else:
+        tab.click("//*[@id='overview']/summary")
+        tab.wait_for(HEATMAP)
+        tab.evaluate("document.activeElement.blur()")
+    call(tab, HEATMAP, "scrollIntoView({ block: 'center' })")
+    before = get_box(tab, HEATMAP)["top"]
+    poll.call("PATCH", end="23:00")
+
+    tick(tab)
+
+    tab.wait_for(f"{HEATMAP}//th[normalize-space()='10 PM']")
+    assert get_box(tab, HEATMAP)["top"] == pytest.approx(before, abs=2)
+
+
+@pytest.fixture
+def mail_system(tmp_path):
+    keys = Fernet.generate_key().decode()
+    with MailServer() as server:
+        settings = {"MAIL_URL": server.url, "MAIL_FROM": "meet@example.org", "CALENDAR_KEYS": keys}
+        with System(DATA_DIR=str(tmp_path), WEB_CONCURRENCY="1", **settings) as system:
+            yield system
+
+
+def test_half_typed_email_week_of_the_heat_map_and_time_steps_stay(mail_system, tab):
+    poll = Event(mail_system, dates=list_dates(0, 1, 2, 3, 7, 8, 9, 10))
+    tab.open(poll.link)
+    answer(tab, "9 AM")
+    tab.click("//*[@id='heatmap']//button[@aria-label='Later days']")
+    week = call(tab, "//*[@id='heatmap']//*[@class='weeks']/b", "textContent")
+    tab.select("//*[@name='painter-step']", "30")
+    tab.click("//summary[starts-with(normalize-space(), 'Email me when')]")
+    tab.fill(field("Your email"), "dora@exa")
+    poll.call("PATCH", end="18:00")
+
+    tick(tab)
+
+    tab.wait_for(f"{HEATMAP}//th[normalize-space()='5 PM']")
+    assert call(tab, "//*[@id='heatmap']//*[@class='weeks']/b", "textContent") == week
+    assert (tab.read(field("Your email")), tab.read("//*[@name='painter-step']")) == ("dora@exa", "30")
+    assert tab.evaluate("document.activeElement.id") == "mailbox"
+
+
+def test_repeat_and_until_of_the_organizer_stay(system, tab):
+    poll = Event(system, dates=None, weekdays=["monday"])
+    poll.respond("Ben", "10:00", "11:00", "monday")
+    tab.open(poll.link)
+    tab.evaluate(f"location.hash = '{poll.key}'")
+    tab.select(field("Repeat"), "fortnightly")
+    until = str(DAY + timedelta(weeks=5))
+    call(tab, field("Until"), f"value = '{until}'")
+    tab.click("//details[@class='own']/summary")
+    poll.call("PATCH", end="18:00")
+
+    tick(tab)
+
+    assert (tab.read(field("Repeat")), tab.read(field("Until"))) == ("fortnightly", until)
+    with next_page(tab):
+        tab.click(SHOW_HOURS)
+    assert is_in_view(tab, "//td[starts-with(@aria-label, 'Monday 9 AM')]")
+
+
+# The cover.
+
+
+def test_covered_grid_takes_no_key_and_the_keyboard_reaches_the_button(tab, poll):
+    tab.click(hour("9 AM"))
+    poll.call("PATCH", end="18:00")
+
+    tick(tab)
+
+    tab.wait_for("//*[@role='status']//p[normalize-space()='The days or hours have changed.']")
+    assert call(tab, hour("9 AM"), "matches(':focus')")
+    for keys in ("Space", "Shift+ArrowDown", "Control+z"):
+        tab.press(keys)
+    for xpath in (hour("11 AM"), button("Select all"), button("Undo"), "//*[@data-painter]//th/button"):
+        call(tab, xpath, "click()")  # as a screen reader does
+    assert list_marks(tab) == [f"{DAY}.09"]
+    tab.press("Tab")
+    with next_page(tab):
+        tab.press("Enter")
+    for _ in range(3):  # the brush, "Select all", and the grid
+        tab.press("Tab")
+    assert call(tab, hour("9 AM"), "matches(':focus')")
+
+
+@pytest.mark.parametrize("locale", ["en-GB", "de"])
+@pytest.mark.parametrize("duration", [60, 1440], ids=["long grid", "all day"])
+def test_button_is_in_view_whenever_a_cell_is(open_page, system, locale, duration):
+    poll = Event(system, start="00:00", end="24:00", duration=duration)
+    for name in ("Ann", "Ben", "Cleo"):
+        poll.respond(name, "00:00", "24:00")
+    page = open_page(poll.link, timezone_id=TIMEZONE, locale=locale, **SMALL_PHONE)
+    page.locator("#answer td[tabindex]").first.click()  # in German, the bar then needs two lines
+    page.evaluate("document.body.style.paddingBlock = '100vh'")  # so that the grid can leave the screen at both ends
+    poll.call("PATCH", dates=list_dates(0, 1))
+    tick(page)
+
+    missed = page.evaluate(f"""async () => {{
+      const button = document.querySelector("#cover button");
+      const missed = [];
+      for (let top = 0; top < document.body.scrollHeight; top += 15) {{
+        scrollTo(0, top);
+        await {AFTER_TWO_FRAMES};
+        const cells = document.querySelector("[data-painter] tbody").getBoundingClientRect();
+        const {{ x, y, width, height }} = button.getBoundingClientRect();
+        const isTappable = document.elementFromPoint(x + width / 2, y + height / 2) === button;
+        if (cells.bottom > 0 && cells.top < innerHeight && !isTappable) missed.push(top);
+      }}
+      return missed;
+    }}""")
+
+    assert missed == []
+
+
+def test_cover_is_accessible_and_takes_no_touch(open_page, system):
+    poll = Event(system)
+    page = open_page(poll.link, timezone_id=TIMEZONE, **SMALL_PHONE)
+    poll.call("PATCH", end="18:00")
+    tick(page)
+    hour_cell(page, "12:00").evaluate("cell => cell.scrollIntoView({ block: 'center' })")
+
+    page.touchscreen.tap(*get_center(hour_cell(page, "15:00")))
+
+    assert list_marks(page) == []
+    assert_accessible(page)
+
+
+def test_cover_goes_if_the_organizer_takes_the_change_back(tab, poll):
+    tab.click(hour("9 AM"))
+    poll.call("PATCH", dates=[str(NEXT_DAY)])
+    tick(tab)
+    tab.wait_for(SHOW_HOURS)
+
+    poll.call("PATCH", dates=[str(DAY)])
+    tick(tab)
+
+    tab.click(hour("10 AM"))
+    assert (list_marks(tab), get_notice(tab)) == ([f"{DAY}.09", f"{DAY}.10"], "")
+
+
+def test_autosave_and_the_rest_of_the_page_work_beside_the_cover(tab, poll):
+    tab.click(hour("9 AM"))
+    tab.fill(NAME, "Dora")
+    poll.call("PATCH", end="18:00")
+    tick(tab)
+    assert tab.evaluate("document.activeElement.name") == "name"
+
+    tab.click("//h1")
+
+    tab.wait_for(SAVED)
+    assert poll.hours("Dora") == ["09:00-10:00"]
+    poll.respond("Ben", "09:00", "11:00")
+    tick(tab)
+    tab.wait_for(text("Both people who answered can come"))
+    tab.wait_for(SHOW_HOURS)
+
+
+@pytest.mark.parametrize("has_news", [True, False], ids=["beside the cover", "before the news"])
+def test_save_reports_the_dropped_marks(tab, poll, has_news):
+    tab.click(hour("9 AM"))
+    tab.fill(NAME, "Dora")
+    poll.call("PATCH", dates=[str(NEXT_DAY)])
+    if has_news:
+        tick(tab)
+
+    tab.click(button("Save"))
+
+    tab.wait_for(hour("9 AM", NEXT_DAY))
+    tab.wait_for(text(CHECK_MARKS))
+    tab.reload()
+    assert get_notice(tab) == ""
+
+
+# The button.
+
+
 def test_mark_on_an_hour_that_a_new_time_zone_has_removed_is_reported(tab, poll):
     tab.fill(NAME, "Dora")
-    poll.call("PATCH", timezone="America/New_York")
     tab.click(hour("9 AM"))
     tab.click(hour("4 PM"))
+    tab.wait_for(SAVED)
+    poll.call("PATCH", timezone="America/New_York")
 
-    wait_for_new_grid(tab, "0")  # the autosave brings the news
+    show_new_grid(tab)
 
     tab.wait_for(hour("8 PM"))
     assert (tab.read(NAME), list_marks(tab), get_notice(tab)) == ("Dora", [f"{DAY}.16"], CHECK_MARKS)
+    assert is_in_view(tab, text(CHECK_MARKS))
     assert tab.evaluate("location.href") == poll.link
 
 
-def test_grid_without_input_follows_a_new_time_zone_once_and_silently(tab, poll):
+def test_new_grid_is_not_covered_by_later_news(tab, poll):
     poll.call("PATCH", timezone="America/New_York")
-    wait_for_new_grid(tab)
-
-    tab.wait_for(hour("8 PM"))
-    assert get_notice(tab) == ""
+    show_new_grid(tab)
     poll.respond("Ben", "10:00", "11:00")
+
     tick(tab)
 
-
-def test_name_that_is_being_typed_stays_and_is_not_saved(tab, poll):
-    tab.click(hour("10 AM"))
-    tab.fill(NAME, "Do")
-    poll.call("PATCH", dates=[str(DAY), str(NEXT_DAY)])
-
-    wait_for_new_grid(tab)
-
-    tab.wait_for(hour("9 AM", NEXT_DAY))
-    assert (tab.read(NAME), list_marks(tab), get_notice(tab)) == ("Do", [f"{DAY}.10"], "")
-    assert tab.evaluate("[document.activeElement.name, document.forms.answer.dataset.unsaved]") == ["name", ""]
+    tab.click(hour("8 PM"))
+    assert (list_marks(tab), get_notice(tab)) == ([f"{DAY}.20"], "")
 
 
 @pytest.mark.parametrize(
@@ -112,7 +357,7 @@ def test_marks_without_a_name_stay_on_the_hours_that_remain(tab, poll, changes, 
     tab.click(hour("11 AM"))
     poll.call("PATCH", **changes)
 
-    wait_for_new_grid(tab)
+    show_new_grid(tab)
 
     assert [mark.removeprefix(f"{DAY}.")[:2] for mark in list_marks(tab)] == kept
     assert (get_notice(tab), poll.participant_names) == (CHECK_MARKS, [])
@@ -121,26 +366,14 @@ def test_marks_without_a_name_stay_on_the_hours_that_remain(tab, poll, changes, 
     assert get_notice(tab) == CHECK_MARKS
 
 
-def test_draft_survives_a_return_to_the_tab_while_the_new_grid_is_loading(tab, poll):
-    tab.fill(NAME, "Dora")
+def test_unsaved_name_survives_a_return_to_the_tab_while_the_new_grid_is_loading(tab, poll):
+    tab.fill(NAME, "Do")
     tab.evaluate(f"addEventListener('beforeunload', () => {SWITCH_TAB})")
     poll.call("PATCH", end="19:00")
 
-    wait_for_new_grid(tab)
+    show_new_grid(tab)
 
-    assert tab.read(NAME) == "Dora"
-
-
-def test_brush_and_notice_outlast_a_second_change(tab, poll):
-    tab.click("//label[normalize-space()='If needed']")
-    tab.click(hour("9 AM"))
-    for start, end in (("10:00", "17:00"), ("10:00", "18:00")):
-        poll.call("PATCH", start=start, end=end)
-        wait_for_new_grid(tab)
-
-    tab.click(hour("10 AM"))
-
-    assert (list_marks(tab), get_notice(tab)) == ([f"{DAY}.10/0/15"], CHECK_MARKS)
+    assert (tab.read(NAME), poll.participant_names) == ("Do", [])
 
 
 def test_marks_in_the_time_zone_of_the_poll_keep_their_time(system, tab):
@@ -150,9 +383,9 @@ def test_marks_in_the_time_zone_of_the_poll_keep_their_time(system, tab):
     tab.click(hour("4 PM"))
     poll.call("PATCH", timezone="America/New_York")
 
-    wait_for_new_grid(tab)
+    show_new_grid(tab)
 
-    assert (list_marks(tab), get_notice(tab)) == ([f"{DAY}.16"], "")
+    assert (list_marks(tab), get_notice(tab), tab.evaluate("location.href")) == ([f"{DAY}.16"], "", poll.link)
     tab.fill(NAME, "Dora")
     tab.click(button("Save"))
     assert poll.call("GET", "/people/Dora")["timezone"] == "UTC"
@@ -165,20 +398,9 @@ def test_marked_days_stay_after_a_new_time_zone(system, tab):
     tab.click("//*[@data-painter]//td[@tabindex]")
     poll.call("PATCH", timezone="America/New_York")
 
-    wait_for_new_grid(tab)
+    show_new_grid(tab, button("Show the new days"))
 
     assert (len(list_marks(tab)), get_notice(tab)) == (1, "")
-
-
-def test_save_before_the_news_reports_the_dropped_marks(tab, poll):
-    tab.click(hour("9 AM"))
-    tab.fill(NAME, "Dora")
-    poll.call("PATCH", dates=[str(NEXT_DAY)])
-
-    tab.click(button("Save"))
-
-    tab.wait_for(hour("9 AM", NEXT_DAY))
-    tab.wait_for(text(CHECK_MARKS))
 
 
 def test_page_of_a_rejected_form_gets_the_new_grid_without_sending_it_again(tab, poll):
@@ -189,24 +411,13 @@ def test_page_of_a_rejected_form_gets_the_new_grid_without_sending_it_again(tab,
     tab.wait_for(text("has answered already"))
     poll.call("PATCH", end="19:00")
 
-    wait_for_new_grid(tab)
+    show_new_grid(tab)
 
     assert (tab.read(NAME), list_marks(tab)) == ("Dora", [f"{DAY}.11"])
     assert tab.evaluate("'submitted' in document.getElementById('event').dataset") is False
 
 
-def test_stroke_ends_before_the_new_grid_is_loaded(tab, poll):
-    tab.evaluate(POINTER.format("pointerdown"))
-    poll.call("PATCH", end="19:00")
-    tick(tab)
-
-    wait_for_new_grid(tab, POINTER.format("pointerup"))
-
-    tab.wait_for(hour("6 PM"))
-    assert (list_marks(tab), get_notice(tab)) == ([f"{DAY}.09"], "")
-
-
-def test_save_is_confirmed_before_the_new_grid_is_loaded(tab, poll):
+def test_button_waits_for_a_save_in_flight(tab, poll):
     tab.evaluate(DELAY_SAVES)
     tab.fill(NAME, "Dora")
     tab.click(hour("9 AM"))
@@ -214,159 +425,79 @@ def test_save_is_confirmed_before_the_new_grid_is_loaded(tab, poll):
     poll.call("PATCH", end="19:00")
     tick(tab)
 
-    wait_for_new_grid(tab, "release()")
+    with next_page(tab):
+        for _ in range(2):
+            tab.click(SHOW_HOURS)
+        assert tab.evaluate(f"{AFTER_TWO_FRAMES}.then(() => window.isSaving && !document.documentElement.hidden)")
+        tab.evaluate("release()")
 
     tab.wait_for(hour("6 PM"))
     assert (tab.read(NAME), list_marks(tab), poll.hours("Dora")) == ("Dora", [f"{DAY}.09"], ["09:00-10:00"])
 
 
-def test_new_grid_waits_for_the_retry_of_a_failed_save(tab, poll):
+def test_new_page_repeats_a_save_that_has_failed(tab, poll):
     tab.evaluate(DELAY_SAVES)
     tab.evaluate("window.isOffline = true")
     tab.fill(NAME, "Dora")
     tab.click(hour("9 AM"))
-    eventually(lambda: tab.evaluate("window.isSaving"), "the autosave")
     poll.call("PATCH", end="19:00")
-    tick(tab)
-    tab.wait_for(text(RELOAD))
 
-    wait_for_new_grid(tab, "window.isOffline = false, release()")
+    show_new_grid(tab)
 
-    assert (poll.hours("Dora"), get_notice(tab)) == (["09:00-10:00"], "")
-
-
-def test_she_is_told_instead_if_the_browser_cannot_keep_her_draft(tab, poll):
-    tab.evaluate(BLOCK_STORAGE)
-    tab.click(hour("9 AM"))
-    poll.call("PATCH", dates=[str(NEXT_DAY)])
-
-    tick(tab)
-
-    tab.wait_for(text(RELOAD))
-    assert list_marks(tab) == [f"{DAY}.09"]
-    poll.call("PATCH", dates=[str(DAY)], title="As before")
-    tick(tab)
-    assert get_notice(tab) == ""
-
-
-def test_saved_marks_that_remain_need_no_storage(tab, poll):
-    tab.fill(NAME, "Dora")
-    tab.click(hour("9 AM"))
     tab.wait_for(SAVED)
+    assert poll.hours("Dora") == ["09:00-10:00"]
+
+
+def test_she_is_asked_if_the_browser_cannot_keep_her_draft(tab, poll):
     tab.evaluate(BLOCK_STORAGE)
+    tab.click(hour("9 AM"))
+    poll.call("PATCH", end="19:00")
+    tick(tab)
+
+    tab.dismiss(SHOW_HOURS)
+
+    assert list_marks(tab) == [f"{DAY}.09"]
+    with next_page(tab):
+        tab.confirm(SHOW_HOURS)
+    assert (list_marks(tab), tab.evaluate("location.href")) == ([], poll.link)
+
+
+def test_marks_with_a_name_need_no_storage(tab, poll):
+    tab.evaluate(BLOCK_STORAGE)
+    tab.click(hour("9 AM"))
+    tab.fill(NAME, "Dora")
     poll.call("PATCH", end="19:00")
 
-    wait_for_new_grid(tab)
+    show_new_grid(tab)
 
     tab.wait_for(hour("6 PM"))
-    assert (list_marks(tab), tab.evaluate("location.href")) == ([f"{DAY}.09"], poll.link)
+    assert (tab.read(NAME), list_marks(tab), tab.evaluate("location.href")) == ("Dora", [f"{DAY}.09"], poll.link)
 
 
-def list_dates(*offsets):
-    return [str(DAY + timedelta(days=offset)) for offset in offsets]
-
-
-TWO_WEEKS = (0, 1, 2, 3, 7, 8, 9, 10)
-SECOND_WEEK = DAY + timedelta(days=7)
-LATER_DAYS = "//*[@data-painter]//button[@aria-label='Later days']"
-
-
-@pytest.fixture
-def long_poll(system, tab):
-    """Dora looks at its second week."""
-    poll = Event(system, dates=list_dates(*TWO_WEEKS))
-    tab.open(poll.link)
-    tab.click(LATER_DAYS)
-    return poll
-
-
-def get_days(tab):
-    return tab.evaluate("document.querySelector('[data-painter] .weeks b')?.textContent")
-
-
-def is_unconfirmed(poll):
-    [dora] = poll.call("GET")["people"]
-    return dora["unconfirmed"]
-
-
-def test_new_grid_stays_on_its_week(tab, long_poll):
-    tab.click(hour("9 AM", SECOND_WEEK))
-    before = get_days(tab)
-    long_poll.call("PATCH", end="18:00")
-
-    wait_for_new_grid(tab)
-
-    assert (get_days(tab), get_notice(tab)) == (before, "")
-    tab.click(hour("11 AM", SECOND_WEEK))
-    tab.fill(NAME, "Dora")
-    tab.click(button("Save"))
-    assert [interval["date"] for interval in long_poll.call("GET", "/people/Dora")["intervals"]] == list_dates(7, 7)
-
-
-def test_week_that_she_has_seen_in_an_earlier_grid_is_answered_except_for_its_new_hours(system, tab):
-    poll = Event(system, dates=list_dates(*TWO_WEEKS))
-    tab.open(poll.link)
-    tab.click(hour("9 AM"))
-    tab.click(LATER_DAYS)
-
-    for end in ("18:00", "19:00"):
-        poll.call("PATCH", end=end)
-        wait_for_new_grid(tab)
-
-    tab.click(hour("9 AM", SECOND_WEEK))
-    tab.fill(NAME, "Dora")
-    tab.click(button("Save"))
-    assert [interval["date"] for interval in poll.call("GET", "/people/Dora")["intervals"]] == list_dates(0, 7)
-    assert is_unconfirmed(poll)
-    poll.call("PATCH", end="17:00")
-    assert not is_unconfirmed(poll)
-
-
-def test_week_that_she_has_seen_in_another_time_zone_of_the_poll_stays_unanswered(tab, long_poll):
-    long_poll.call("PATCH", timezone="Europe/Athens")
-
-    wait_for_new_grid(tab)
-
-    tab.click(hour("9 AM", SECOND_WEEK))
-    tab.fill(NAME, "Dora")
-    tab.click(button("Save"))
-    assert is_unconfirmed(long_poll)
-
-
-def test_new_first_week_that_was_never_shown_stays_unanswered(system, tab):
-    poll = Event(system, dates=list_dates(7, 8, 9, 10, 14, 15, 16, 17))
-    tab.open(poll.link)
-    tab.click(LATER_DAYS)
-    before = get_days(tab)
-    poll.call("PATCH", dates=list_dates(*TWO_WEEKS, 14, 15, 16, 17))
-
-    wait_for_new_grid(tab)
-
-    assert (get_days(tab), get_notice(tab)) == (before, "")
-    tab.fill(NAME, "Dora")
-    tab.click(hour("9 AM", DAY + timedelta(days=14)))
-    tab.wait_for(text("Saved. More days above: 4"))
-
-
-@pytest.mark.parametrize(
-    ("offsets", "shown"),
-    [((0, 1, 2, 3), 0), ((0, 1, 2, 3, 4, 8, 9, 10), 8), ((1, 2, 3, 4, 7, 8, 9, 10), 8)],
-    ids=["all gone", "one gone", "on two pages"],
-)
-def test_she_is_told_if_the_new_grid_cannot_show_all_her_days(tab, long_poll, offsets, shown):
-    long_poll.call("PATCH", dates=list_dates(*offsets))
-
-    wait_for_new_grid(tab)
-
-    assert get_notice(tab) == CHECK_MARKS
-    tab.wait_for(hour("9 AM", DAY + timedelta(days=shown)))
-
-
-def test_she_is_told_instead_if_the_browser_cannot_keep_her_week(tab, long_poll):
-    tab.evaluate(BLOCK_STORAGE)
-    long_poll.call("PATCH", end="18:00")
-
+def test_button_leaves_a_plain_address_if_the_poll_has_been_scheduled_meanwhile(tab, poll):
+    poll.call("PATCH", end="19:00")
     tick(tab)
+    tab.evaluate("void (window.fetch = () => new Promise(() => {}))")  # no further news
+    poll.schedule("10:00", "11:00")
 
-    tab.wait_for(text(RELOAD))
-    tab.wait_for(hour("9 AM", SECOND_WEEK))
+    tab.click(SHOW_HOURS)
+
+    tab.wait_for(text("Scheduled:"))
+    eventually(lambda: tab.evaluate("location.href") == poll.link, "the plain address")
+
+
+def test_page_of_the_previous_release_keeps_her_marks_through_the_upgrade(system, tab, tmp_path):
+    """A page of 1.25 loads the new grid by itself."""
+    poll, port = Event(system), free_port()
+    settings = {"REDIS_URL": system.redis_url, "WEB_CONCURRENCY": "1"}
+    with OldService(unpack_release("91e447d4", tmp_path), "user-service", port, **settings) as old:
+        tab.open(poll.link.replace(system.users, old.url))
+        tab.click(hour("9 AM"))
+        tab.click(hour("11 AM"))
+
+    with Service("user-service", port, **settings):
+        with next_page(tab):
+            poll.call("PATCH", start="10:00")
+            tab.evaluate(SWITCH_TAB)
+
+        assert (list_marks(tab), get_notice(tab)) == ([f"{DAY}.11"], CHECK_MARKS)

@@ -53,11 +53,12 @@ def call_as_organizer(event: Event, method: str, path: str = "", **body: object)
     assert requests.request(method, event.api + path, json=body or None, headers=headers, timeout=30).ok
 
 
-def test_tab_keeps_its_participant_when_a_new_day_reloads_it(ben: Page, event: Event) -> None:
+def test_tab_keeps_its_participant_when_it_loads_a_new_day(ben: Page, event: Event) -> None:
     next_day = DAY + timedelta(days=1)
     call_as_organizer(event, "PATCH", dates=[str(DAY), str(next_day)])
 
     ben.evaluate(SWITCH_TAB)
+    ben.get_by_role("button", name="Show the new hours").click()
 
     expect(hour_cell(ben, "10:00", next_day)).to_be_visible()
     paint(ben, "11:00")

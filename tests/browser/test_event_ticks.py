@@ -182,7 +182,6 @@ def test_heading_and_facts_follow_the_event(system, tab):
 
 
 def test_days_of_a_closed_poll_follow_the_event(system, tab):
-    """Without a response form, whose grid reloads the page for new days."""
     poll = Event(system, closes_at="2020-01-01T00:00:00Z")
     tab.open(poll.link)
     next_day = DAY + timedelta(days=1)

@@ -17,6 +17,7 @@ from selenium.webdriver import ActionChains, Keys, Remote
 from selenium.webdriver.common.by import By
 from selenium.webdriver.remote.webelement import WebElement
 from selenium.webdriver.support import expected_conditions
+from selenium.webdriver.support.select import Select
 from selenium.webdriver.support.wait import WebDriverWait
 
 from tests.support.browser import SWITCH_TAB, TIMEOUT_MILLISECONDS, get_center
@@ -52,6 +53,21 @@ class Visitor(Protocol):
 
     def confirm(self, xpath: str) -> None:
         """Click on an element, and accept the browser's confirmation dialog."""
+
+    def dismiss(self, xpath: str) -> None:
+        """Click on an element, and cancel the browser's confirmation dialog."""
+
+    def click_at(self, x: float, y: float) -> None:
+        """Click on whatever is at a point of the viewport."""
+
+    def resize(self, width: int, height: int) -> None:
+        """Set the size of the window. Firefox needs a width of 500 or more."""
+
+    def press(self, keys: str) -> None:
+        """Press a key, with any modifiers, such as `Shift+ArrowDown`."""
+
+    def select(self, xpath: str, value: str) -> None:
+        """Select an option of a menu."""
 
     def fill(self, xpath: str, text: str) -> None:
         """Replace the text of a field."""
@@ -141,6 +157,30 @@ class SeleniumVisitor:
             element.click()
             self._wait.until(expected_conditions.alert_is_present(), f"{xpath} opens no dialog").accept()
 
+    def dismiss(self, xpath: str) -> None:
+        self.wait_for(xpath).click()
+        self._wait.until(expected_conditions.alert_is_present(), f"{xpath} opens no dialog").dismiss()
+
+    def click_at(self, x: float, y: float) -> None:
+        actions = ActionChains(self.browser)
+        actions.w3c_actions.pointer_action.move_to_location(x, y)
+        actions.click().perform()
+
+    def resize(self, width: int, height: int) -> None:
+        self.browser.set_window_size(width, height)
+
+    def press(self, keys: str) -> None:
+        codes = [getattr(Keys, name.replace("Arrow", "").upper(), name) for name in keys.split("+")]
+        actions = ActionChains(self.browser)
+        for code in codes:
+            actions.key_down(code)
+        for code in reversed(codes):
+            actions.key_up(code)
+        actions.perform()
+
+    def select(self, xpath: str, value: str) -> None:
+        Select(self.wait_for(xpath)).select_by_value(value)
+
     @contextmanager
     def _follow(self, xpath: str) -> Iterator[WebElement]:
         """Yield an element to click on. If it leads to another page, wait until that is loaded."""
@@ -207,6 +247,23 @@ class ChromiumVisitor:
             self.page.once("dialog", lambda dialog: dialog.accept())
             self.click(xpath)
         assert dialog_event.value.type == "confirm"
+
+    def dismiss(self, xpath: str) -> None:
+        with self.page.expect_event("dialog"):
+            self.page.once("dialog", lambda dialog: dialog.dismiss())
+            self.click(xpath)
+
+    def click_at(self, x: float, y: float) -> None:
+        self.page.mouse.click(x, y)
+
+    def resize(self, width: int, height: int) -> None:
+        self.page.set_viewport_size({"width": width, "height": height})
+
+    def press(self, keys: str) -> None:
+        self.page.keyboard.press(keys)
+
+    def select(self, xpath: str, value: str) -> None:
+        self.page.locator(xpath).first.select_option(value)
 
     def fill(self, xpath: str, text: str) -> None:
         self.page.locator(xpath).first.fill(text)

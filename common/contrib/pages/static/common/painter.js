@@ -16,15 +16,13 @@ function initPainter(root) {
   /** Returns the brush, or UNMARKED if the rectangle is already filled with it. */
   const getToggledState = (from, to, includeHidden) => (grid.isFilled(from, to, getBrush(), includeHidden) ? UNMARKED : getBrush());
 
-  // Strokes. A stroke sets the rectangle between its first and its current cell to one state. Other scripts can tell by
-  // [data-stroke] that one is in progress.
+  // Strokes. A stroke sets the rectangle between its first and its current cell to one state.
 
   let stroke = null;
 
   function beginStroke(from, state) {
     finishStroke();
     stroke = { from, state, previousStates: grid.states };
-    root.setAttribute("data-stroke", "");
     extendStroke(from);
   }
 
@@ -35,7 +33,6 @@ function initPainter(root) {
   function finishStroke() {
     if (stroke && JSON.stringify(stroke.previousStates) !== JSON.stringify(grid.states)) undoStack.push(stroke.previousStates);
     stroke = null;
-    root.removeAttribute("data-stroke");
     grid.writeCheckboxes();
     root.toggleAttribute("data-changed", JSON.stringify(grid.states) !== savedStates);
     undoButton.disabled = !undoStack.length;
@@ -157,7 +154,6 @@ function initPainter(root) {
   }
 
   // Paging. The `asked` inputs submit the hours that the participant has seen: days that were never shown stay unanswered.
-  // Other scripts find the names of the visible days in [data-visible-days], and dispatch `showdays` to return to them.
 
   const headers = [...table.tHead.rows[0].cells].slice(1);
   const days = headers.map(({ dataset: { date, name }, textContent }) => ({ date, name: name ?? textContent }));
@@ -180,10 +176,8 @@ function initPainter(root) {
   const pager = new WeekPager(table, days, container, (columns) => {
     markSeen(columns);
     grid.visibleColumns = columns;
-    root.dataset.visibleDays = JSON.stringify(columns.map((column) => days[column].name));
     render();
   });
-  root.addEventListener("showdays", ({ detail }) => pager.showDays(detail));
   pager.onShiftArrow = (cell, nextCell) => {
     if (!cell.matches("td") || !nextCell.matches("td")) return;
     if (!stroke) beginStroke(grid.getPosition(cell), cell.dataset.cell === getBrush() ? getBrush() : UNMARKED);

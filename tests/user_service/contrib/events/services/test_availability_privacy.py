@@ -131,7 +131,7 @@ def test_page_offers_to_respond_for_added_hours_too(api_request: Any, event: Cre
     page, browser = event.path.replace("events", "event"), Client(HTTP_HOST="localhost")
     key = api_request("POST", f"{event.path}/people/Nick/key", key=event.key).json()["key"]
     browser.post(f"{page}/key", {"key": key})
-    assert "new hours" not in browser.get(page).content.decode()
+    assert "This poll has new hours" not in browser.get(page).content.decode()
     api_request("PATCH", event.path, {"end": "04:00"}, event.key)
     assert "hasn’t seen all hours" in Client(HTTP_HOST="localhost").get(page).content.decode()
 
@@ -141,7 +141,7 @@ def test_page_offers_to_respond_for_added_hours_too(api_request: Any, event: Cre
     saved = browser.post(page, {"name": "Nick", "before": "Nick", "timezone": "UTC", "week": form[1]})
 
     assert saved.status_code == 302
-    assert "new hours" not in browser.get(page).content.decode()
+    assert "This poll has new hours" not in browser.get(page).content.decode()
 
 
 @pytest.mark.parametrize("button", [{"week": ANN}, {}])

@@ -1,19 +1,45 @@
-// A grid cannot change its days or hours, so the page is loaded again if those of its poll change. A page leaves a note
-// of its grid in sessionStorage, from which the next one learns where the visitor was, and whether a mark was dropped.
+// If the organizer changes a poll's days, hours or time zone, the grid on an open page is outdated, and only a new page
+// has the new one. A reload would lose the visitor's place, so the old grid is covered until she asks for that page.
 
 import { getPageUrl, setAddress } from "./event-tab.js";
 
 export const ALL_QUARTERS = 15;
+export const cover = document.getElementById("cover");
+const NEW_GRID_PARAM = "new_grid"; // tells a page that the button on the cover has loaded it
 const storageKey = `w2meet-grid ${location.pathname}`;
-let hasReportedLoss = false;
-let earlierHours = []; // the `asked` values that the visitor has seen in earlier grids
 
-/** Returns a string that changes when the event offers other hours. */
+/** Returns the days, hours and time zone of the poll as one string, with which two copies of the form are compared. */
 export function getOfferedHours(form) {
   return [...form.querySelectorAll("[name=asked], [name=asked_in]")].map(({ value }) => value).sort().join();
 }
 
-/** Returns the bitmask of the marked quarters by cell name. */
+/** Stops a click or a key that would change a covered grid. Unlike the attribute `inert`, this leaves the focus in place. */
+export function stopIfCovered(event) {
+  const isUndoKey = event.key === "z";
+  const isForGrid = isUndoKey || event.target.closest("[data-painter], [data-fill], [data-undo]");
+  if (isForGrid && !cover.hidden) event.stopPropagation();
+}
+
+/** Replaces this page with a current one in the same time zone, so that the visitor's marks keep their meaning. */
+export function loadNewGrid() {
+  replacePage(() => location.replace(getPageUrl({ [NEW_GRID_PARAM]: "" })));
+}
+
+/** On a page that `loadNewGrid` has loaded, goes to the grid, and removes the added parameters from the address bar. */
+export function revealNewGrid() {
+  const url = new URL(location);
+  if (!url.searchParams.has(NEW_GRID_PARAM)) return;
+  for (const name of [NEW_GRID_PARAM, "timezone"]) url.searchParams.delete(name);
+  setAddress(url);
+  const grid = document.getElementById("grid");
+  if (!grid) return; // the poll has been closed meanwhile
+  grid.closest("details")?.setAttribute("open", "");
+  grid.tabIndex = -1;
+  grid.focus({ preventScroll: true });
+  grid.scrollIntoView();
+}
+
+/** Returns the marked quarter hours of each cell as a bitmask, such as `{ "2030-01-08.09": 12 }` for 9:00 to 9:30. */
 function getMarks(form) {
   return Object.fromEntries([...form.querySelectorAll("[name=free]:checked")].map(({ value, dataset }) => {
     const [cell, free = ALL_QUARTERS, ifNeeded = 0] = value.split("/");
@@ -21,92 +47,21 @@ function getMarks(form) {
   }));
 }
 
-const hasDroppedMarks = (marks, newMarks) => Object.entries(marks).some(([cell, quarters]) => quarters & ~newMarks[cell]);
-
-const getVisibleDays = (form) => JSON.parse(form.querySelector("[data-painter]").dataset.visibleDays);
-
-/** Returns whether a form that no script has changed starts with these days. */
-function startsWithDays(form, days) {
-  const headers = form.querySelectorAll("[data-painter] [data-name]");
-  return days.every((day, column) => headers[column]?.dataset.name === day);
-}
-
-const getAskedValues = (form, state) => [...form.querySelectorAll(`[name=asked]:${state}`)].map(({ value }) => value);
-const getDay = (askedValue) => askedValue.split(".")[0];
-
-/** Returns the earlier hours of the days that she has not seen since they changed. */
-function getEarlierHours(form) {
-  const unseenDays = getAskedValues(form, "disabled").map(getDay);
-  return earlierHours.filter((value) => unseenDays.includes(getDay(value)));
-}
-
-/** Shows a line above the grid, or hides it if `text` is empty. */
-export function showHoursNotice(text) {
-  const notice = document.getElementById("new-hours");
-  if (notice.textContent === text) return;
-  notice.hidden = !text;
-  notice.textContent = text;
-  notice.scrollIntoView({ block: "nearest" });
-}
-
-/** Returns what a visitor would miss after a reload that she has not asked for. */
-const getPlace = (form) => ({
-  address: location.href,
-  top: scrollY,
-  days: getVisibleDays(form),
-  seenHours: [...getAskedValues(form, "enabled"), ...getEarlierHours(form)],
-  pollTimezone: form.elements.asked_in.value,
-  brush: form.querySelector("[name=painter-brush]:checked").value,
-  isTyping: document.activeElement === form.elements.name,
-  hasNotice: hasReportedLoss,
-});
-
-function saveNote(form, place = null) {
-  sessionStorage.setItem(storageKey, JSON.stringify({ hours: getOfferedHours(form), marks: getMarks(form), place }));
-}
-
 /**
- * Loads the page that has the grid of `newForm`, and returns true. If there is unsaved input, pass a function that saves
- * its draft. Returns false, and stays, if that input, a mark or the visible days would be lost unnoticed.
+ * Tells the visitor if the poll's hours have changed since her previous page, and this grid lacks one of her marks.
+ *
+ * Every page stores its hours and marks for the next one, because Save or a reload can bring a new grid too. Call this
+ * after her unsaved marks are restored. Throws if the browser blocks sessionStorage.
  */
-export function loadNewGrid(form, newForm, saveDraft) {
-  const url = getPageUrl(); // it keeps the time zone of the marks
-  try {
-    saveNote(form, getPlace(form));
-    saveDraft?.();
-  } catch (error) { // storage is blocked or full
-    console.info(error);
-    if (saveDraft || hasDroppedMarks(getMarks(form), getMarks(newForm))) return false;
-    if (!startsWithDays(newForm, getVisibleDays(form))) return false;
-    url.searchParams.delete("timezone"); // without the note, it would stay in the address bar
+export function reportDroppedMarks(form) {
+  const previous = JSON.parse(sessionStorage.getItem(storageKey));
+  const hours = getOfferedHours(form);
+  const marks = getMarks(form);
+  const isDropped = ([cell, quarters]) => quarters & ~marks[cell];
+  if (previous && previous.hours !== hours && Object.entries(previous.marks).some(isDropped)) {
+    const notice = document.getElementById("new-hours");
+    notice.hidden = false;
+    notice.scrollIntoView({ block: "nearest" });
   }
-  form.removeAttribute("data-unsaved"); // or leaving would warn, and autosave the marks that are dropped
-  replacePage(() => location.replace(url)); // a reload could repeat a POST
-  return true;
-}
-
-/** Continues where the previous page was left. Call it after the draft is restored. Throws if storage is blocked. */
-export function resumeGrid(form) {
-  const { hours, marks = {}, place } = JSON.parse(sessionStorage.getItem(storageKey)) ?? {};
-  sessionStorage.removeItem(storageKey);
-  const days = place?.days ?? [];
-  if (place) {
-    setAddress(place.address);
-    if (place.pollTimezone === form.elements.asked_in.value) earlierHours = place.seenHours;
-    // The grid has started on its first page, which she may never see.
-    for (const input of form.querySelectorAll("[name=asked]")) input.disabled = !earlierHours.includes(input.value);
-    form.addEventListener("formdata", ({ formData }) => {
-      for (const value of getEarlierHours(form)) formData.append("asked", value);
-    });
-    form.querySelector("[data-painter]").dispatchEvent(new CustomEvent("showdays", { detail: days }));
-    scrollTo(0, place.top);
-    form.querySelector(`[name=painter-brush][value=${place.brush}]`).checked = true;
-    if (place.isTyping) form.elements.name.focus(); // or half a name would be autosaved
-  }
-  const hasLostDays = days.some((day) => !getVisibleDays(form).includes(day));
-  hasReportedLoss = place?.hasNotice || hasLostDays || (hours !== getOfferedHours(form) && hasDroppedMarks(marks, getMarks(form)));
-  if (hasReportedLoss) showHoursNotice(gettext("The days or hours have changed. Check your marks."));
-  // Save, or a reload by the visitor, can bring the new grid before this page has heard of it.
-  addEventListener("pagehide", () => { if (!sessionStorage.getItem(storageKey)) saveNote(form); });
-  addEventListener("pageshow", () => sessionStorage.removeItem(storageKey)); // for the back/forward cache
+  addEventListener("pagehide", () => sessionStorage.setItem(storageKey, JSON.stringify({ hours, marks: getMarks(form) })));
 }

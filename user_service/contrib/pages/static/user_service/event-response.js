@@ -1,7 +1,7 @@
 // Autosaves a participant's response without reloading the page: two seconds after the last change, or immediately when
 // the page is hidden. The Save button is only needed to submit a response without any marked hour.
 
-import { ALL_QUARTERS, getOfferedHours, loadNewGrid, resumeGrid, showHoursNotice } from "./event-hours.js";
+import { ALL_QUARTERS, cover, getOfferedHours, loadNewGrid, reportDroppedMarks, stopIfCovered } from "./event-hours.js";
 import { addTabName, getTabName, setAddress, setTabName } from "./event-tab.js";
 
 const DEBOUNCE_MILLISECONDS = 2_000;
@@ -54,7 +54,7 @@ export function showOthersCounts({ days }) {
 
 /**
  * Enables autosave, and calls `afterSave` after every attempt. Returns a function that updates the form from a newer copy
- * of it, to show changes that were saved elsewhere, and the poll's new days or hours.
+ * of it: it shows changes that were saved elsewhere, and covers the grid if the poll has other days or hours by now.
  */
 export function enableAutosave(form, afterSave) {
   const { name: nameField, before: savedNameField } = form.elements;
@@ -67,8 +67,7 @@ export function enableAutosave(form, afterSave) {
   let changedAt = 0;
   let saveTimer = null;
   let pendingSave = null;
-  let isSaveUnconfirmed = false; // the server has neither accepted nor rejected the last submit
-  let formWithNewHours = null; // a newer copy of the form, whose grid is waiting to be loaded
+  let draftTimezone = form.elements.timezone.value; // that of the next page, which an all-day poll takes from the poll
 
   const getCheckboxes = () => [...painter.querySelectorAll("[name=free]")];
   const hasMarkedHours = () => Boolean(form.querySelector("[name=free]:checked"));
@@ -130,10 +129,14 @@ export function enableAutosave(form, afterSave) {
   function save() {
     if (pendingSave && !document.hidden) return scheduleSave();
     clearTimeout(saveTimer);
-    pendingSave = submit().finally(() => {
-      pendingSave = null;
-      followHours();
-    });
+    pendingSave = submit().finally(() => { pendingSave = null; });
+  }
+
+  /** Waits for a save in flight, and then saves any later changes at once, if they can be saved. */
+  async function finishSaving() {
+    await pendingSave;
+    if (form.hasAttribute("data-unsaved") && scheduleSave()) save();
+    await pendingSave;
   }
 
   async function submit() {
@@ -151,8 +154,7 @@ export function enableAutosave(form, afterSave) {
       keepalive: body.length < MAX_KEEPALIVE_BYTES,
       signal: AbortSignal.timeout?.(TIMEOUT_MILLISECONDS), // missing in iOS 15
     }).catch(() => null);
-    isSaveUnconfirmed = !response || RETRYABLE_STATUSES.includes(response.status);
-    if (isSaveUnconfirmed) handleUnavailable(response);
+    if (!response || RETRYABLE_STATUSES.includes(response.status)) handleUnavailable(response);
     else if (response.status === 204) handleSaved(response, formData.get("name"), cells);
     else handleRejected(await response.text());
     afterSave();
@@ -230,7 +232,6 @@ export function enableAutosave(form, afterSave) {
   });
   // A manual submit waits for a pending autosave, which could otherwise arrive later and overwrite it.
   form.addEventListener("submit", (event) => {
-    isSaveUnconfirmed = true;
     scheduleSave(TIMEOUT_MILLISECONDS); // in case the page is still open by then
     showStatus("");
     if (!pendingSave || !form.requestSubmit) return;
@@ -247,9 +248,7 @@ export function enableAutosave(form, afterSave) {
     if (!link || event.ctrlKey || event.metaKey || event.shiftKey) return;
     event.preventDefault();
     const url = new URL(link.href);
-    await pendingSave;
-    if (form.hasAttribute("data-unsaved") && scheduleSave()) save();
-    await pendingSave;
+    await finishSaving();
     if (url.searchParams.has("person") && savedNameField.value) url.searchParams.set("person", savedNameField.value);
     location.assign(addTabName(url));
   });
@@ -257,9 +256,8 @@ export function enableAutosave(form, afterSave) {
   // Drafts. Unsaved changes are kept in sessionStorage. A draft belongs to one participant and one time zone.
 
   function getDraftKey(participant = savedNameField.value) {
-    const { timezone } = (formWithNewHours ?? form).elements; // that of an all-day poll changes with the poll's
     const kind = isAddingParticipant() ? "added" : "answer";
-    return `w2meet-${kind} ${location.pathname} ${timezone.value} ${participant.toLowerCase()}`;
+    return `w2meet-${kind} ${location.pathname} ${draftTimezone} ${participant.toLowerCase()}`;
   }
 
   function saveDraft(participant, submittedAt = null) {
@@ -288,33 +286,36 @@ export function enableAutosave(form, afterSave) {
   document.getElementById("paste")?.addEventListener("submit", () => saveDraft(nameField.value));
   try {
     restoreDraft();
-    resumeGrid(form);
+    reportDroppedMarks(form);
   } catch (error) { // storage is blocked
     console.info(error);
   }
   // On a slow connection, the visitor may have marked hours before this script was loaded.
   if (getCheckboxes().some((checkbox) => checkbox.checked !== checkbox.defaultChecked)) handleChange();
 
-  /** Loads the grid with the poll's new hours, if there is one. During a stroke or a save, it waits for their end. */
-  function followHours() {
-    if (!formWithNewHours || pendingSave || painter.hasAttribute("data-stroke") || document.documentElement.hidden) return;
-    const keepInput = form.hasAttribute("data-unsaved") ? () => saveDraft(savedNameField.value) : null;
-    if (!isSaveUnconfirmed && loadNewGrid(form, formWithNewHours, keepInput)) clearTimeout(saveTimer);
-    else showHoursNotice(gettext("The days or hours have changed. Reload the page to see them."));
-  }
-  painter.addEventListener("input", () => setTimeout(followHours)); // the grid also sends it just before a stroke
+  for (const type of ["click", "keydown"]) form.addEventListener(type, stopIfCovered, { capture: true });
+  cover.querySelector("button").addEventListener("click", async () => {
+    if (form.matches("[aria-busy=true]")) return; // this button or Save is about to load the new page
+    form.ariaBusy = true;
+    await finishSaving();
+    form.ariaBusy = false;
+    try {
+      if (form.hasAttribute("data-unsaved")) saveDraft(savedNameField.value);
+    } catch { // storage is blocked or full
+      if (!confirm(gettext("Your changes aren’t saved yet. Discard them?"))) return;
+    }
+    clearTimeout(saveTimer);
+    form.removeAttribute("data-unsaved"); // or leaving would warn
+    loadNewGrid();
+  });
 
   return function updateForm(newForm, requestedAt) {
-    if (newForm && getOfferedHours(newForm) !== getOfferedHours(form)) {
-      formWithNewHours = newForm;
-      setTimeout(followHours); // after the caller has scrolled
-      return;
-    }
-    if (formWithNewHours) showHoursNotice("");
-    formWithNewHours = null;
+    const isOutdated = newForm && getOfferedHours(newForm) !== getOfferedHours(form);
+    cover.hidden = !isOutdated;
+    draftTimezone = (newForm ?? form).elements.timezone.value;
 
     const isEditing = form.hasAttribute("data-unsaved") || document.activeElement === nameField;
-    if (!newForm || pendingSave || requestedAt < changedAt || isEditing) return;
+    if (!newForm || isOutdated || pendingSave || requestedAt < changedAt || isEditing) return;
     const cells = parseBaseline(newForm);
     const isUnchanged = [...cells.keys(), ...baseline.keys()].every((cell) => cells.get(cell) === baseline.get(cell));
     if (!isUnchanged && !loadCells(cells)) return;

@@ -2,12 +2,12 @@
 
 import { enableAutosave } from "./event-response.js";
 import { renderGroup } from "./event-group.js";
+import { revealNewGrid } from "./event-hours.js";
 import { claimTab, fetchPage, getTabName, setTabName } from "./event-tab.js";
 // Indirect dependencies. Importing them here lets the browser fetch all modules in parallel.
 import "../common/elements.js";
 import "./event-best.js";
 import "./event-heatmap.js";
-import "./event-hours.js";
 import "./event-table.js";
 
 const POLL_MILLISECONDS = 20_000;
@@ -82,7 +82,8 @@ async function refresh() {
   }
   if (sections.some(({ id }) => id === "heading")) document.title = newPage.title;
   updateResponseForm?.(newPage.getElementById("answer"), requestedAt);
-  scrollBy(0, getGridTop() - previousGridTop); // keep the grid under the pointer
+  // Keep the grid under the pointer. But a visitor who reads something above it must not be scrolled away from that.
+  if (previousGridTop < innerHeight) scrollBy(0, getGridTop() - previousGridTop);
   document.dispatchEvent(new Event("sectionsreplaced"));
   if (sections.some(({ id }) => id === "group")) renderGroup();
 }
@@ -109,6 +110,7 @@ if (claimTab()) {
   document.addEventListener("click", keepScheduleFields); // before the listener of `enableAutosave`, which follows the link
   const responseForm = document.getElementById("answer");
   updateResponseForm = responseForm && enableAutosave(responseForm, refresh);
+  revealNewGrid();
   setInterval(refresh, POLL_MILLISECONDS);
   document.addEventListener("visibilitychange", refresh);
   // After Back, the browser restores what the organizer has entered only at this point.
