@@ -12,8 +12,8 @@ spec:
       containers:
         - name: main
           env:
-            # Allow the public host names, the pod's address for Prometheus (IPv6 in brackets), localhost for probes,
-            # and the Service names for calls between the services.
+            # Allow the public host names, localhost for probes, and the Service names for calls between the services.
+            # After a rollback to 1.25, Prometheus also needs the pod's address, if that is IPv6 (in brackets).
             - name: POD_IP
               valueFrom: {fieldRef: {fieldPath: status.podIP}}
             - name: HOSTS
