@@ -8,7 +8,7 @@ import pytest
 from tests.support.servers import ROOT, Service
 
 # The only release that has to run beside this one: a rolling upgrade and a rollback span one release.
-PREVIOUS_RELEASE = "a7db064f"
+PREVIOUS_RELEASE = "91e447d4"
 
 
 class OldService(Service):
