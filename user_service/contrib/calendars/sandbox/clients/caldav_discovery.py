@@ -108,19 +108,23 @@ def _classify_homes(fetcher: Fetcher, principal: Resource, homes: list[str]) -> 
     if len(homes) > 1:
         own_homes = [home for home in homes if not _has_other_owner(fetcher, home, principal.url)] or homes[:1]
     shared_homes = [home for home in homes if home not in own_homes]
-    return Location(own_homes, emails=_get_emails(principal.properties), shared_urls=shared_homes)
+    return Location(own_homes, emails=_get_emails(principal), shared_urls=shared_homes)
 
 
 def _has_other_owner(fetcher: Fetcher, home: str, principal_url: str) -> bool:
     resource = fetch_resource(fetcher, home)
-    owner_urls = _resolve_and_trust_hrefs(fetcher, resource, f"{DAV}owner") if resource else []
-    return bool(owner_urls) and normalize_path(owner_urls[0]) != normalize_path(principal_url)
+    owners = _get_hrefs(resource, f"{DAV}owner") if resource else []
+    return bool(owners) and normalize_path(resolve_url(home, owners[0])) != normalize_path(principal_url)
 
 
-def _get_emails(properties: Properties) -> list[str]:
+def _get_hrefs(resource: Resource, name: str) -> list[str]:
+    hrefs = resource.properties[name].iterfind(HREF) if name in resource.properties else ()
+    return [href.text for href in hrefs if href.text]
+
+
+def _get_emails(principal: Resource) -> list[str]:
     """Return the `mailto:` addresses among a principal's calendar user addresses (RFC 6638, section 2.4.1)."""
-    address_set = properties.get(f"{CALDAV}calendar-user-address-set")
-    uris = [] if address_set is None else [href.text or "" for href in address_set.iterfind(HREF)]
+    uris = _get_hrefs(principal, f"{CALDAV}calendar-user-address-set")
     emails = [unquote(uri[len("mailto:") :]).strip().lower() for uri in uris if uri.lower().startswith("mailto:")]
     return emails[:MAX_HREFS]
 
@@ -130,8 +134,7 @@ def _resolve_and_trust_hrefs(fetcher: Fetcher, resource: Resource, name: str) ->
 
     iCloud, for example, serves calendars and principals from different hosts.
     """
-    hrefs = resource.properties[name].iterfind(HREF) if name in resource.properties else ()
-    urls = [resolve_url(resource.url, href.text) for href in hrefs if href.text][:MAX_HREFS]
+    urls = [resolve_url(resource.url, href) for href in _get_hrefs(resource, name)][:MAX_HREFS]
     if fetcher.trusts(resource.source_url) and fetcher.trusts(resource.url):  # the latter is the base of relative URLs
         for url in urls:
             fetcher.trust(url)

@@ -836,6 +836,17 @@ def test_host_of_a_redirect_gets_no_password_by_naming_the_owner_of_a_home(hosti
     assert set(passwords(other)) == {False}
 
 
+def test_host_that_her_server_names_only_as_an_owner_gets_no_password(hostile, other):
+    hostile.routes["PROPFIND /ann/"] = list_homes("/ann/", "/bob/", "/moved/")
+    hostile.routes["PROPFIND /bob/"] = respond_with_owner("/bob/", f"{other.url}/bob/")
+    hostile.routes["PROPFIND /moved/"] = redirect_to(f"{other.url}/moved/")
+    other.routes["PROPFIND /moved/"] = respond_with_owner(f"{hostile.url}/moved/", "/ann/")
+    hostile.routes["REPORT /moved/work/"] = respond_with_events(SERIES)
+
+    assert fetched_events(fetch(hostile.url)) == [SERIES.encode()]
+    assert set(passwords(other)) == {False}
+
+
 def test_host_of_a_redirect_gets_no_password_by_naming_a_shared_home(hostile, other):
     hostile.routes["PROPFIND /.well-known/caldav"] = redirect_to(f"{other.url}/ann/")
     other.routes["PROPFIND /ann/"] = list_homes("/ann/", f"{hostile.url}/dav/", "/bob/")
