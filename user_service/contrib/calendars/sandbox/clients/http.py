@@ -115,12 +115,6 @@ def get_origin(url: str) -> tuple[str | None, str | None, int | None]:
     return parsed.scheme, parsed.host, parsed.port or DEFAULT_PORTS.get(parsed.scheme or "")
 
 
-def _format_origin(url: str) -> str:
-    """Return a URL without its path and query, which can be secret."""
-    parsed = parse_url(url)
-    return Url(parsed.scheme, host=parsed.host, port=parsed.port).url
-
-
 def resolve_public_address(host: str, port: int, networks: tuple[Network, ...]) -> IPv4Address | IPv6Address:
     """Resolve a host to an IP address that is public or in one of the allowed `networks`.
 
@@ -153,22 +147,15 @@ class FetchResponse:
     status: int
     headers: Mapping[str, str]
     content: bytes
-    credentials_url: str | None  # the feed or account for which the user has entered credentials, if any
-    sent_credentials: bool
+    has_credentials: bool
 
     def raise_for_status(self) -> None:
         """Raise the SyncError for an unsuccessful status."""
         if 200 <= self.status < 300:
             return
         host = parse_url(self.url).host or ""
-        if self.status == HTTPStatus.UNAUTHORIZED and not self.sent_credentials:
-            if self.credentials_url is None:
-                raise RetryableSyncError(f"{host} asks for a password.")
-            entered, target = _format_origin(self.credentials_url), _format_origin(self.url)
-            raise UserActionRequired(
-                f"{entered} redirects to {target}, which asks for a password. "
-                f"Yours is sent to {entered} only: enter the address at {target} instead."
-            )
+        if self.status == HTTPStatus.UNAUTHORIZED and not self.has_credentials:
+            raise RetryableSyncError(f"{host} asks for a password.")
         raise error_for_status(self.status, self.headers, host)
 
 
@@ -246,7 +233,6 @@ class Fetcher:
         self._limits = limits
         self._deadline = deadline
         self._auth = PasswordAuth(credentials) if credentials else None
-        self._credentials_url = url if credentials else None
         self._trusted_origins = {get_origin(url)}
         self._session = PublicSession(policy.networks)
         self._send_options: dict[str, Any] = {"stream": True, "verify": policy.ca_bundle or True}
@@ -266,6 +252,12 @@ class Fetcher:
         """Send a request and follow redirects. Only a 303 changes the method. Raise SyncError."""
         for _ in range(MAX_REDIRECTS + 1):
             response = self._send(method, url, headers, body)
+            if response.status == HTTPStatus.UNAUTHORIZED and self._auth and not self.trusts(url):
+                origin = urljoin(url, "/").removesuffix("/")  # the path of a feed is a secret
+                raise UserActionRequired(
+                    f"Its address redirects to {origin}, which asks for a password. "
+                    f"Yours is not sent there: enter the address at {origin} instead."
+                )
             location = response.headers.get("Location")
             if response.status not in _REDIRECT_STATUSES or location is None:
                 return response
@@ -292,8 +284,7 @@ class Fetcher:
                     status=response.status_code,
                     headers=response.headers,
                     content=self._read_body(response) if response.ok and not response.is_redirect else b"",
-                    credentials_url=self._credentials_url,
-                    sent_credentials=auth is not None,
+                    has_credentials=self._auth is not None,
                 )
         except socket.gaierror:
             if "." not in host:  # "not found" would reveal which hosts exist in our own network

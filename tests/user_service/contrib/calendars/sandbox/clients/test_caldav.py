@@ -863,13 +863,13 @@ def test_host_that_her_server_names_in_no_property_gets_no_password(hostile, oth
     assert set(passwords(other)) == {False}
 
 
-def test_home_behind_a_redirect_that_wants_the_password_names_both_addresses(hostile, other):
+def test_home_behind_a_redirect_that_wants_the_password_is_named(hostile, other):
     hostile.behave = redirect_to(f"{other.url}/")
     other.routes["PROPFIND /dav/"] = respond_with(b"", "401 Unauthorized")
 
     with pytest.raises(UserActionRequired) as exc_info:
         fetch(hostile.url)
-    assert str(exc_info.value).endswith(f"sent to {hostile.url} only: enter the address at {other.url} instead.")
+    assert str(exc_info.value).endswith(f"Yours is not sent there: enter the address at {other.url} instead.")
 
 
 def test_single_calendar_behind_a_redirect_is_found_in_every_sync(hostile: Hostile, other: Hostile) -> None:

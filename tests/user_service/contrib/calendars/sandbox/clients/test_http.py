@@ -344,8 +344,8 @@ def test_redirect_to_a_server_that_wants_the_password_names_it_without_the_path(
         other.behave = respond_with(b"", "401 Unauthorized")
 
         assert rejection_reason(with_password(f"{stub_server.url}/{SECRET}")) == (
-            f"{stub_server.url} redirects to {other.url}, which asks for a password. "
-            f"Yours is sent to {stub_server.url} only: enter the address at {other.url} instead."
+            f"Its address redirects to {other.url}, which asks for a password. "
+            f"Yours is not sent there: enter the address at {other.url} instead."
         )
         assert "Authorization" not in other.received[0].headers
 
