@@ -146,8 +146,8 @@ def test_cell_that_reads_as_hours_is_reported_whatever_its_header(client, cell):
     [warning] = import_lines("Name,Email,Intervals,Room", f'Ida Holm,{IDA},Mon 9-12,"{cell}"')
 
     assert warning == (
-        f"line 2: warning: {cell!r} is not imported, because it is outside the column 'Intervals'. "
-        "If it belongs there, write the whole week in one cell, with quotes around it. If not, ignore this warning."
+        f"line 2: warning: {cell!r} is not imported as availability, because it is outside the column 'Intervals'. "
+        "If it belongs there, write the whole week in one cell, with quotes around it. If not, nothing is wrong."
     )
     assert get_week(client) == ["mon 09:00-12:00"]
 
@@ -218,6 +218,7 @@ def test_week_that_spills_into_a_last_column_without_a_header_is_told_to_use_quo
         "Tuesday, Wednesday, Thursday and Friday 13:00-17:00",
         "and Tuesday, Wednesday, Thursday, Friday and Saturday 13:00-17:00",
         "Thurs, Friday, Saturday and Sunday from 10:00 am to 2:00 pm",
+        "and Wednesday through Saturday: 10:00 a.m. through 12:00 p.m.",
         "Weekends, Tuesdays, Wednesdays and Thursdays 13:00-17:00",
         "Wednesday through Saturday: 10:00 a.m. through 12:00 p.m. and Sun 9-12",
     ],

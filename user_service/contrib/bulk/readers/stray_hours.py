@@ -11,7 +11,7 @@ _DAY_NAMES = "|".join(name for day in DAYS for name in (day, day[:3]))
 # After other digits, a range is the end of a phone number: "+49 30 1234-56".
 _RANGE_PATTERN = r"(?<!\S)(?<!\d )(?<!\d\) )[\d.:]{1,5} ?[-–] ?\d\d?(?![\d-])"
 _DAY_OR_RANGE = re.compile(rf"\b(?:{_DAY_NAMES})s?\b|{_RANGE_PATTERN}", re.IGNORECASE)
-_START_LENGTH = 50
+_START_LENGTH = 100  # parsing no more of a cell keeps a column of long notes fast
 _OTHER_LINES_SHOWN = 10
 
 
@@ -25,10 +25,7 @@ def find_stray_hours(cells: Sequence[str], surplus: int) -> str | None:
         if index < surplus and _DAY_OR_RANGE.search(cell):
             return cell
         try:
-            if not _DAY_OR_RANGE.match(cell):
-                # Raises ValueError for free text. Parsing only its start keeps a column of long notes fast.
-                next(parse_parts(cell[:_START_LENGTH]), None)
-            if any(part.range or (part.days and part.is_off) for part in parse_parts(cell)):
+            if any(part.range or (part.days and part.is_off) for part in parse_parts(cell[:_START_LENGTH])):
                 return cell
         except AmbiguousRangeError:
             return cell
@@ -40,8 +37,8 @@ def find_stray_hours(cells: Sequence[str], surplus: int) -> str | None:
 def format_stray_hours_warning(cell: str, week_header: str, other_lines: Sequence[int]) -> str:
     """Return the one warning of a table. A column of rooms or lunch breaks has such a cell in every row."""
     warning = (
-        f"{cell!r} is not imported, because it is outside the column {week_header!r}. "
-        "If it belongs there, write the whole week in one cell, with quotes around it. If not, ignore this warning."
+        f"{cell!r} is not imported as availability, because it is outside the column {week_header!r}. "
+        "If it belongs there, write the whole week in one cell, with quotes around it. If not, nothing is wrong."
     )
     if not other_lines:
         return warning
