@@ -5,11 +5,13 @@ from contextlib import contextmanager
 from datetime import timedelta
 
 import pytest
+import requests
 from cryptography.fernet import Fernet
 
+from tests.support import factories
 from tests.support.accessibility import assert_accessible
 from tests.support.browser import PHONE, SWITCH_TAB, TIMEZONE, get_center
-from tests.support.browser_drivers import button, field, hour, link, text
+from tests.support.browser_drivers import ChromiumVisitor, button, field, hour, link, text
 from tests.support.event_page import DAY, Event, hour_cell
 from tests.support.mail_server import MailServer
 from tests.support.releases import OldService, unpack_release
@@ -67,10 +69,10 @@ def next_page(tab):
     assert tab.evaluate("window.name") == "", "the browser has asked whether to leave the page"
 
 
-def show_new_grid(tab, xpath=SHOW_HOURS):
+def show_new_grid(tab):
     tick(tab)
     with next_page(tab):
-        tab.click(xpath)
+        tab.click(SHOW_HOURS)
 
 
 def list_marks(tab):
@@ -136,10 +138,14 @@ def test_grid_that_she_is_marking_stays_in_place_and_takes_no_tap(tab, poll, is_
     eventually(lambda: poll.hours("Dora") == ["09:00-10:00", "12:00-13:00"], "her tap")
 
 
-@pytest.mark.parametrize("has_answered", [True, False], ids=["above the grid", "below the grid"])
-def test_reader_of_the_heat_map_is_not_scrolled_away(tab, poll, has_answered):
+@pytest.mark.parametrize(
+    ("has_answered", "width"),
+    [(True, 500), (False, 500), (True, 1280)],
+    ids=["above the grid", "below the grid", "beside the grid"],
+)
+def test_reader_of_the_heat_map_is_not_scrolled_away(tab, poll, has_answered, width):
     poll.respond("Ben", "10:00", "11:00")
-    tab.resize(500, 664)
+    tab.resize(width, 664)
     tab.open(poll.link)
     if has_answered:
         answer(tab, "9 AM")
@@ -210,6 +216,7 @@ def test_repeat_and_until_of_the_organizer_stay(system, tab):
 
 
 def test_covered_grid_takes_no_key_and_the_keyboard_reaches_the_button(tab, poll):
+    tab.resize(1200, 700)
     tab.click(hour("9 AM"))
     poll.call("PATCH", end="18:00")
 
@@ -219,9 +226,11 @@ def test_covered_grid_takes_no_key_and_the_keyboard_reaches_the_button(tab, poll
     assert call(tab, hour("9 AM"), "matches(':focus')")
     for keys in ("Space", "Shift+ArrowDown", "Control+z"):
         tab.press(keys)
+        assert list_marks(tab) == [f"{DAY}.09"], keys
     for xpath in (hour("11 AM"), button("Select all"), button("Undo"), "//*[@data-painter]//th/button"):
         call(tab, xpath, "click()")  # as a screen reader does
-    assert list_marks(tab) == [f"{DAY}.09"]
+        assert list_marks(tab) == [f"{DAY}.09"], xpath
+    assert tab.evaluate("scrollY") == 0
     tab.press("Tab")
     with next_page(tab):
         tab.press("Enter")
@@ -270,6 +279,30 @@ def test_cover_is_accessible_and_takes_no_touch(open_page, system):
 
     assert list_marks(page) == []
     assert_accessible(page)
+
+
+@pytest.fixture
+def dora(system):
+    email = factories.create_user(system.users, "dora", f"{DAY:%A} 08-19".lower(), timezone=TIMEZONE)
+    yield email
+    requests.delete(f"{system.users}/users/{email}", timeout=30)
+
+
+def test_week_is_offered_for_the_new_hours_only_beside_the_new_grid(system, tab, poll, dora):
+    """An outdated form responds only for the hours that it has."""
+    tab.open(f"{system.users}/week?email={dora}")  # the browser remembers her
+    tab.open(poll.link)
+    tab.click(button("Use my week"))
+    poll.call("PATCH", end="19:00")
+
+    tick(tab)
+
+    assert "Use my week for them too" not in tab.evaluate("document.body.innerText")
+    with next_page(tab):
+        tab.click(SHOW_HOURS)
+    tab.click(button("Use my week for them too"))
+    assert len(list_marks(tab)) == 10
+    assert not poll.call("GET")["people"][0]["unconfirmed"]
 
 
 def test_cover_goes_if_the_organizer_takes_the_change_back(tab, poll):
@@ -336,6 +369,31 @@ def test_mark_on_an_hour_that_a_new_time_zone_has_removed_is_reported(tab, poll)
     assert tab.evaluate("location.href") == poll.link
 
 
+def test_second_tap_of_a_double_tap_does_not_reach_the_new_grid(open_page, system):
+    poll = Event(system)
+    page = open_page(poll.link, timezone_id=TIMEZONE, **SMALL_PHONE)
+    poll.call("PATCH", end="18:00")
+    tick(page)
+    page.evaluate("addEventListener('beforeunload', () => { window.name = performance.now() - window.tappedAt; })")
+    page.evaluate("addEventListener('pointerup', () => { window.tappedAt = performance.now(); })")
+
+    page.get_by_role("button", name="Show the new hours").tap()
+
+    hour_cell(page, "17:00").wait_for()
+    assert float(page.evaluate("window.name")) > 450, "the old page must still be there for the second tap"
+
+
+def test_next_person_at_her_device_is_not_told_of_dropped_marks(tab, poll):
+    answer(tab, "9 AM")
+    poll.call("PATCH", end="18:00")
+    tick(tab)
+
+    tab.click(button("Answer as someone else"))
+
+    tab.wait_for(hour("5 PM"))
+    assert (list_marks(tab), get_notice(tab)) == ([], "")
+
+
 def test_new_grid_is_not_covered_by_later_news(tab, poll):
     poll.call("PATCH", timezone="America/New_York")
     show_new_grid(tab)
@@ -392,13 +450,16 @@ def test_marks_in_the_time_zone_of_the_poll_keep_their_time(system, tab):
     assert poll.hours("Dora") == ["16:00-17:00"]
 
 
-def test_marked_days_stay_after_a_new_time_zone(system, tab):
+def test_marked_days_stay_after_a_new_time_zone_that_the_page_has_not_heard_of(system, tab):
     poll = Event(system, start="00:00", end="24:00", duration=1440)
     tab.open(poll.link)
     tab.click("//*[@data-painter]//td[@tabindex]")
+    poll.call("PATCH", dates=list_dates(0, 1))
+    tick(tab)
     poll.call("PATCH", timezone="America/New_York")
 
-    show_new_grid(tab, button("Show the new days"))
+    with next_page(tab):
+        tab.click(button("Show the new days"))
 
     assert (len(list_marks(tab)), get_notice(tab)) == (1, "")
 
@@ -428,7 +489,8 @@ def test_button_waits_for_a_save_in_flight(tab, poll):
     with next_page(tab):
         for _ in range(2):
             tab.click(SHOW_HOURS)
-        assert tab.evaluate(f"{AFTER_TWO_FRAMES}.then(() => window.isSaving && !document.documentElement.hidden)")
+        after_its_own_wait = "new Promise((resolve) => setTimeout(resolve, 1000))"
+        assert tab.evaluate(f"{after_its_own_wait}.then(() => window.isSaving && !document.documentElement.hidden)")
         tab.evaluate("release()")
 
     tab.wait_for(hour("6 PM"))
@@ -440,6 +502,7 @@ def test_new_page_repeats_a_save_that_has_failed(tab, poll):
     tab.evaluate("window.isOffline = true")
     tab.fill(NAME, "Dora")
     tab.click(hour("9 AM"))
+    eventually(lambda: tab.evaluate("window.isSaving"), "the autosave")
     poll.call("PATCH", end="19:00")
 
     show_new_grid(tab)
@@ -462,10 +525,11 @@ def test_she_is_asked_if_the_browser_cannot_keep_her_draft(tab, poll):
     assert (list_marks(tab), tab.evaluate("location.href")) == ([], poll.link)
 
 
-def test_marks_with_a_name_need_no_storage(tab, poll):
-    tab.evaluate(BLOCK_STORAGE)
-    tab.click(hour("9 AM"))
+def test_saved_marks_need_no_storage(tab, poll):
     tab.fill(NAME, "Dora")
+    tab.click(hour("9 AM"))
+    tab.wait_for(SAVED)
+    tab.evaluate(BLOCK_STORAGE)
     poll.call("PATCH", end="19:00")
 
     show_new_grid(tab)
@@ -477,13 +541,14 @@ def test_marks_with_a_name_need_no_storage(tab, poll):
 def test_button_leaves_a_plain_address_if_the_poll_has_been_scheduled_meanwhile(tab, poll):
     poll.call("PATCH", end="19:00")
     tick(tab)
-    tab.evaluate("void (window.fetch = () => new Promise(() => {}))")  # no further news
     poll.schedule("10:00", "11:00")
+    tick(tab)
 
     tab.click(SHOW_HOURS)
 
-    tab.wait_for(text("Scheduled:"))
-    eventually(lambda: tab.evaluate("location.href") == poll.link, "the plain address")
+    tab.wait_for("//main[not(.//form[@id='answer'])]")
+    eventually(lambda: tab.evaluate("document.readyState") == "complete", "the page's scripts")
+    assert tab.evaluate("location.href") == poll.link
 
 
 def test_page_of_the_previous_release_keeps_her_marks_through_the_upgrade(system, tab, tmp_path):
@@ -499,5 +564,31 @@ def test_page_of_the_previous_release_keeps_her_marks_through_the_upgrade(system
         with next_page(tab):
             poll.call("PATCH", start="10:00")
             tab.evaluate(SWITCH_TAB)
+
+        assert (list_marks(tab), get_notice(tab)) == ([f"{DAY}.11"], CHECK_MARKS)
+
+
+def test_page_of_the_previous_release_works_with_the_scripts_of_a_new_replica(system, browser, tmp_path):
+    """The HTML of 1.25 has no `#grid`. Any replica may serve a page's scripts."""
+    poll = Event(system)
+    settings = {"REDIS_URL": system.redis_url, "WEB_CONCURRENCY": "1"}
+    with (
+        OldService(unpack_release("91e447d4", tmp_path), "user-service", **settings) as old,
+        browser.new_page(timezone_id=TIMEZONE, locale="en-US") as page,
+    ):
+        page.route(
+            "**/static/**/*.js",
+            lambda route: route.fulfill(response=route.fetch(url=route.request.url.replace(old.url, system.users))),
+        )
+        tab = ChromiumVisitor(page)
+        tab.open(poll.link.replace(system.users, old.url))
+        tab.click(hour("9 AM"))
+        tab.click(hour("11 AM"))
+        poll.call("PATCH", start="10:00")
+        tick(tab)
+        tab.click(hour("1 PM"))
+
+        with next_page(tab):
+            tab.click(SHOW_HOURS)
 
         assert (list_marks(tab), get_notice(tab)) == ([f"{DAY}.11"], CHECK_MARKS)

@@ -1,10 +1,10 @@
 // If the organizer changes a poll's days, hours or time zone, the grid on an open page is outdated, and only a new page
 // has the new one. A reload would lose the visitor's place, so the old grid is covered until she asks for that page.
 
+import { createElement } from "../common/elements.js";
 import { getPageUrl, setAddress } from "./event-tab.js";
 
 export const ALL_QUARTERS = 15;
-export const cover = document.getElementById("cover");
 const NEW_GRID_PARAM = "new_grid"; // tells a page that the button on the cover has loaded it
 const storageKey = `w2meet-grid ${location.pathname}`;
 
@@ -13,19 +13,34 @@ export function getOfferedHours(form) {
   return [...form.querySelectorAll("[name=asked], [name=asked_in]")].map(({ value }) => value).sort().join();
 }
 
-/** Stops a click or a key that would change a covered grid. Unlike the attribute `inert`, this leaves the focus in place. */
-export function stopIfCovered(event) {
-  const isUndoKey = event.key === "z";
-  const isForGrid = isUndoKey || event.target.closest("[data-painter], [data-fill], [data-undo]");
-  if (isForGrid && !cover.hidden) event.stopPropagation();
+/**
+ * Adds a hidden cover to the grid, and returns it. Its button awaits `prepareToLeave`, and loads the new page if that
+ * returns true. The new page has the time zone of this one, so that the visitor's marks keep their meaning.
+ */
+export function addCover(form, prepareToLeave) {
+  const isAllDay = form.querySelector("[name=free][value*='.24']"); // the name of a whole day's cell
+  const button = createElement("button", { type: "button" }, isAllDay ? gettext("Show the new days") : gettext("Show the new hours"));
+  const message = createElement("p", {}, gettext("The days or hours have changed."));
+  const cover = createElement("div", { id: "cover", hidden: true }, createElement("div", { className: "notice unsure" }, message, button));
+  const liveRegion = createElement("div", {}, cover);
+  liveRegion.setAttribute("role", "status");
+  form.querySelector("[data-painter]").after(liveRegion);
+  button.addEventListener("click", async () => {
+    if (await prepareToLeave()) replacePage(() => location.replace(getPageUrl({ [NEW_GRID_PARAM]: "" })));
+  });
+
+  // A covered grid takes no input. The attribute `inert` would do that too, but would take the focus away from a cell.
+  function stopIfCovered(event) {
+    const isUndoKey = event.key === "z";
+    if (cover.hidden || !(isUndoKey || event.target.closest("[data-painter], [data-fill], [data-undo]"))) return;
+    event.stopPropagation();
+    if (event.key === " ") event.preventDefault(); // or the page would scroll
+  }
+  for (const type of ["pointerdown", "click", "keydown"]) form.addEventListener(type, stopIfCovered, { capture: true });
+  return cover;
 }
 
-/** Replaces this page with a current one in the same time zone, so that the visitor's marks keep their meaning. */
-export function loadNewGrid() {
-  replacePage(() => location.replace(getPageUrl({ [NEW_GRID_PARAM]: "" })));
-}
-
-/** On a page that `loadNewGrid` has loaded, goes to the grid, and removes the added parameters from the address bar. */
+/** On a page that the button on the cover has loaded, goes to the grid, and tidies the address bar. */
 export function revealNewGrid() {
   const url = new URL(location);
   if (!url.searchParams.has(NEW_GRID_PARAM)) return;
@@ -54,14 +69,16 @@ function getMarks(form) {
  * after her unsaved marks are restored. Throws if the browser blocks sessionStorage.
  */
 export function reportDroppedMarks(form) {
-  const previous = JSON.parse(sessionStorage.getItem(storageKey));
-  const hours = getOfferedHours(form);
-  const marks = getMarks(form);
-  const isDropped = ([cell, quarters]) => quarters & ~marks[cell];
-  if (previous && previous.hours !== hours && Object.entries(previous.marks).some(isDropped)) {
+  const getState = () => ({ hours: getOfferedHours(form), marks: getMarks(form), name: form.elements.before.value });
+  const current = getState();
+  const previous = JSON.parse(sessionStorage.getItem(storageKey)) ?? current;
+  const isSamePerson = !previous.name || previous.name === current.name;
+  const isDropped = ([cell, quarters]) => quarters & ~current.marks[cell];
+  if (isSamePerson && previous.hours !== current.hours && Object.entries(previous.marks).some(isDropped)) {
     const notice = document.getElementById("new-hours");
+    notice.textContent = gettext("The days or hours have changed. Check your marks.");
     notice.hidden = false;
     notice.scrollIntoView({ block: "nearest" });
   }
-  addEventListener("pagehide", () => sessionStorage.setItem(storageKey, JSON.stringify({ hours, marks: getMarks(form) })));
+  addEventListener("pagehide", () => sessionStorage.setItem(storageKey, JSON.stringify(getState())));
 }

@@ -1,10 +1,11 @@
 // Autosaves a participant's response without reloading the page: two seconds after the last change, or immediately when
 // the page is hidden. The Save button is only needed to submit a response without any marked hour.
 
-import { ALL_QUARTERS, cover, getOfferedHours, loadNewGrid, reportDroppedMarks, stopIfCovered } from "./event-hours.js";
+import { ALL_QUARTERS, addCover, getOfferedHours, reportDroppedMarks } from "./event-hours.js";
 import { addTabName, getTabName, setAddress, setTabName } from "./event-tab.js";
 
 const DEBOUNCE_MILLISECONDS = 2_000;
+const DOUBLE_TAP_MILLISECONDS = 500; // a second tap must not land on the new grid
 const RETRY_SECONDS = 10;
 const TIMEOUT_MILLISECONDS = 30_000;
 const IN_FLIGHT_MILLISECONDS = 10_000; // a reload this soon after a save may have reached the server first
@@ -53,10 +54,10 @@ export function showOthersCounts({ days }) {
 }
 
 /**
- * Enables autosave, and calls `afterSave` after every attempt. Returns a function that updates the form from a newer copy
- * of it: it shows changes that were saved elsewhere, and covers the grid if the poll has other days or hours by now.
+ * Enables autosave, and calls `refresh` to fetch news after every attempt. Returns a function that updates the form from a
+ * newer copy of it: it shows changes that were saved elsewhere, and covers the grid if the poll has other days or hours.
  */
-export function enableAutosave(form, afterSave) {
+export function enableAutosave(form, refresh) {
   const { name: nameField, before: savedNameField } = form.elements;
   const statusElement = form.querySelector("[data-state]");
   const painter = form.querySelector("[data-painter]");
@@ -132,13 +133,6 @@ export function enableAutosave(form, afterSave) {
     pendingSave = submit().finally(() => { pendingSave = null; });
   }
 
-  /** Waits for a save in flight, and then saves any later changes at once, if they can be saved. */
-  async function finishSaving() {
-    await pendingSave;
-    if (form.hasAttribute("data-unsaved") && scheduleSave()) save();
-    await pendingSave;
-  }
-
   async function submit() {
     const formData = new FormData(form);
     formData.set("name", getNameToSave());
@@ -156,8 +150,8 @@ export function enableAutosave(form, afterSave) {
     }).catch(() => null);
     if (!response || RETRYABLE_STATUSES.includes(response.status)) handleUnavailable(response);
     else if (response.status === 204) handleSaved(response, formData.get("name"), cells);
-    else handleRejected(await response.text());
-    afterSave();
+    else handleRejected(await response.text().catch(() => ""));
+    refresh();
   }
 
   function omitUnchangedCells(formData, cells) {
@@ -248,7 +242,9 @@ export function enableAutosave(form, afterSave) {
     if (!link || event.ctrlKey || event.metaKey || event.shiftKey) return;
     event.preventDefault();
     const url = new URL(link.href);
-    await finishSaving();
+    await pendingSave;
+    if (form.hasAttribute("data-unsaved") && scheduleSave()) save();
+    await pendingSave;
     if (url.searchParams.has("person") && savedNameField.value) url.searchParams.set("person", savedNameField.value);
     location.assign(addTabName(url));
   });
@@ -293,29 +289,30 @@ export function enableAutosave(form, afterSave) {
   // On a slow connection, the visitor may have marked hours before this script was loaded.
   if (getCheckboxes().some((checkbox) => checkbox.checked !== checkbox.defaultChecked)) handleChange();
 
-  for (const type of ["click", "keydown"]) form.addEventListener(type, stopIfCovered, { capture: true });
-  cover.querySelector("button").addEventListener("click", async () => {
-    if (form.matches("[aria-busy=true]")) return; // this button or Save is about to load the new page
+  const cover = addCover(form, async () => {
+    if (form.matches("[aria-busy=true]")) return false; // its button or Save is about to load the new page
     form.ariaBusy = true;
-    await finishSaving();
+    await new Promise((resolve) => setTimeout(resolve, DOUBLE_TAP_MILLISECONDS));
+    await refresh(); // for `draftTimezone`
+    await pendingSave;
     form.ariaBusy = false;
     try {
       if (form.hasAttribute("data-unsaved")) saveDraft(savedNameField.value);
     } catch { // storage is blocked or full
-      if (!confirm(gettext("Your changes aren’t saved yet. Discard them?"))) return;
+      if (!confirm(gettext("Your changes aren’t saved yet. Discard them?"))) return false;
     }
     clearTimeout(saveTimer);
     form.removeAttribute("data-unsaved"); // or leaving would warn
-    loadNewGrid();
+    return true;
   });
 
   return function updateForm(newForm, requestedAt) {
-    const isOutdated = newForm && getOfferedHours(newForm) !== getOfferedHours(form);
-    cover.hidden = !isOutdated;
-    draftTimezone = (newForm ?? form).elements.timezone.value;
+    if (!newForm) return; // the poll takes no more responses
+    cover.hidden = getOfferedHours(newForm) === getOfferedHours(form);
+    draftTimezone = newForm.elements.timezone.value;
 
     const isEditing = form.hasAttribute("data-unsaved") || document.activeElement === nameField;
-    if (!newForm || isOutdated || pendingSave || requestedAt < changedAt || isEditing) return;
+    if (!cover.hidden || pendingSave || requestedAt < changedAt || isEditing) return;
     const cells = parseBaseline(newForm);
     const isUnchanged = [...cells.keys(), ...baseline.keys()].every((cell) => cells.get(cell) === baseline.get(cell));
     if (!isUnchanged && !loadCells(cells)) return;
