@@ -148,6 +148,7 @@ class FetchResponse:
     headers: Mapping[str, str]
     content: bytes
     has_credentials: bool
+    sent_credentials: bool
 
     def raise_for_status(self) -> None:
         """Raise the SyncError for an unsuccessful status."""
@@ -156,6 +157,12 @@ class FetchResponse:
         host = parse_url(self.url).host or ""
         if self.status == HTTPStatus.UNAUTHORIZED and not self.has_credentials:
             raise RetryableSyncError(f"{host} asks for a password.")
+        if self.status == HTTPStatus.UNAUTHORIZED and not self.sent_credentials:
+            origin = urljoin(self.url, "/").removesuffix("/")  # the path of a feed is a secret
+            raise UserActionRequired(
+                f"Its address redirects to {origin}, which asks for a password. "
+                f"Yours is not sent there: enter the address at {origin} instead."
+            )
         raise error_for_status(self.status, self.headers, host)
 
 
@@ -252,12 +259,6 @@ class Fetcher:
         """Send a request and follow redirects. Only a 303 changes the method. Raise SyncError."""
         for _ in range(MAX_REDIRECTS + 1):
             response = self._send(method, url, headers, body)
-            if response.status == HTTPStatus.UNAUTHORIZED and self._auth and not self.trusts(url):
-                origin = urljoin(url, "/").removesuffix("/")  # the path of a feed is a secret
-                raise UserActionRequired(
-                    f"Its address redirects to {origin}, which asks for a password. "
-                    f"Yours is not sent there: enter the address at {origin} instead."
-                )
             location = response.headers.get("Location")
             if response.status not in _REDIRECT_STATUSES or location is None:
                 return response
@@ -285,6 +286,7 @@ class Fetcher:
                     headers=response.headers,
                     content=self._read_body(response) if response.ok and not response.is_redirect else b"",
                     has_credentials=self._auth is not None,
+                    sent_credentials=auth is not None,
                 )
         except socket.gaierror:
             if "." not in host:  # "not found" would reveal which hosts exist in our own network

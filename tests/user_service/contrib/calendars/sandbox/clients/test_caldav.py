@@ -863,6 +863,15 @@ def test_host_that_her_server_names_in_no_property_gets_no_password(hostile, oth
     assert set(passwords(other)) == {False}
 
 
+def test_server_behind_a_redirect_may_want_a_login_for_the_optional_queries(hostile, other):
+    hostile.behave = redirect_to(f"{other.url}/")
+    other.routes["REPORT /dav/team/"] = respond_by_body(
+        other, prop_filter=respond_with(b"", "401 Unauthorized"), time_range=respond_with_events(SERIES)
+    )
+
+    assert fetched_events(fetch(hostile.url)) == [SERIES.encode()]
+
+
 def test_home_behind_a_redirect_that_wants_the_password_is_named(hostile, other):
     hostile.behave = redirect_to(f"{other.url}/")
     other.routes["PROPFIND /dav/"] = respond_with(b"", "401 Unauthorized")
