@@ -224,13 +224,13 @@ def test_covered_grid_takes_no_key_and_the_keyboard_reaches_the_button(tab, poll
 
     tab.wait_for("//*[@role='status']//p[normalize-space()='The days or hours have changed.']")
     assert call(tab, hour("9 AM"), "matches(':focus')")
-    for keys in ("Space", "Shift+ArrowDown", "Control+z"):
+    for keys in ("Space", "Control+z"):
         tab.press(keys)
-        assert list_marks(tab) == [f"{DAY}.09"], keys
+        assert (list_marks(tab), tab.evaluate(f"{AFTER_TWO_FRAMES}.then(() => scrollY)")) == ([f"{DAY}.09"], 0), keys
+    tab.press("Shift+ArrowDown")
     for xpath in (hour("11 AM"), button("Select all"), button("Undo"), "//*[@data-painter]//th/button"):
         call(tab, xpath, "click()")  # as a screen reader does
         assert list_marks(tab) == [f"{DAY}.09"], xpath
-    assert tab.evaluate("scrollY") == 0
     tab.press("Tab")
     with next_page(tab):
         tab.press("Enter")
@@ -351,6 +351,16 @@ def test_save_reports_the_dropped_marks(tab, poll, has_news):
     assert get_notice(tab) == ""
 
 
+def test_save_that_corrects_her_name_reports_the_dropped_marks(tab, poll):
+    answer(tab, "9 AM", "11 AM")
+    poll.call("PATCH", start="10:00")
+    tab.fill(NAME, "DORA")
+
+    tab.click(button("Save"))
+
+    tab.wait_for(text(CHECK_MARKS))
+
+
 # The button.
 
 
@@ -456,6 +466,7 @@ def test_marked_days_stay_after_a_new_time_zone_that_the_page_has_not_heard_of(s
     tab.click("//*[@data-painter]//td[@tabindex]")
     poll.call("PATCH", dates=list_dates(0, 1))
     tick(tab)
+    tab.evaluate("void (window.fetch = () => new Promise(() => {}))")  # the request for news hangs
     poll.call("PATCH", timezone="America/New_York")
 
     with next_page(tab):

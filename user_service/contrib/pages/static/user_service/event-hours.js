@@ -72,9 +72,9 @@ export function reportDroppedMarks(form) {
   const getState = () => ({ hours: getOfferedHours(form), marks: getMarks(form), name: form.elements.before.value });
   const current = getState();
   const previous = JSON.parse(sessionStorage.getItem(storageKey)) ?? current;
-  const isSamePerson = !previous.name || previous.name === current.name;
+  const isNextPerson = previous.name && !current.name; // at the same device
   const isDropped = ([cell, quarters]) => quarters & ~current.marks[cell];
-  if (isSamePerson && previous.hours !== current.hours && Object.entries(previous.marks).some(isDropped)) {
+  if (!isNextPerson && previous.hours !== current.hours && Object.entries(previous.marks).some(isDropped)) {
     const notice = document.getElementById("new-hours");
     notice.textContent = gettext("The days or hours have changed. Check your marks.");
     notice.hidden = false;

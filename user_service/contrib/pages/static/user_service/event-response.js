@@ -54,10 +54,10 @@ export function showOthersCounts({ days }) {
 }
 
 /**
- * Enables autosave, and calls `refresh` to fetch news after every attempt. Returns a function that updates the form from a
+ * Enables autosave, and calls `afterSave` after every attempt. Returns a function that updates the form from a
  * newer copy of it: it shows changes that were saved elsewhere, and covers the grid if the poll has other days or hours.
  */
-export function enableAutosave(form, refresh) {
+export function enableAutosave(form, afterSave) {
   const { name: nameField, before: savedNameField } = form.elements;
   const statusElement = form.querySelector("[data-state]");
   const painter = form.querySelector("[data-painter]");
@@ -68,7 +68,6 @@ export function enableAutosave(form, refresh) {
   let changedAt = 0;
   let saveTimer = null;
   let pendingSave = null;
-  let draftTimezone = form.elements.timezone.value; // that of the next page, which an all-day poll takes from the poll
 
   const getCheckboxes = () => [...painter.querySelectorAll("[name=free]")];
   const hasMarkedHours = () => Boolean(form.querySelector("[name=free]:checked"));
@@ -151,7 +150,7 @@ export function enableAutosave(form, refresh) {
     if (!response || RETRYABLE_STATUSES.includes(response.status)) handleUnavailable(response);
     else if (response.status === 204) handleSaved(response, formData.get("name"), cells);
     else handleRejected(await response.text().catch(() => ""));
-    refresh();
+    afterSave();
   }
 
   function omitUnchangedCells(formData, cells) {
@@ -251,9 +250,9 @@ export function enableAutosave(form, refresh) {
 
   // Drafts. Unsaved changes are kept in sessionStorage. A draft belongs to one participant and one time zone.
 
-  function getDraftKey(participant = savedNameField.value) {
+  function getDraftKey(participant = savedNameField.value, timezone = form.elements.timezone.value) {
     const kind = isAddingParticipant() ? "added" : "answer";
-    return `w2meet-${kind} ${location.pathname} ${draftTimezone} ${participant.toLowerCase()}`;
+    return `w2meet-${kind} ${location.pathname} ${timezone} ${participant.toLowerCase()}`;
   }
 
   function saveDraft(participant, submittedAt = null) {
@@ -264,9 +263,12 @@ export function enableAutosave(form, refresh) {
   }
 
   function restoreDraft() {
-    const draft = sessionStorage.getItem(getDraftKey());
+    // An all-day poll is shown in its own time zone, which may have changed. The URL then has that of the previous page.
+    const previousKey = getDraftKey(savedNameField.value, new URLSearchParams(location.search).get("timezone"));
+    const key = previousKey in sessionStorage ? previousKey : getDraftKey();
+    const draft = sessionStorage.getItem(key);
     if (!draft) return;
-    sessionStorage.removeItem(getDraftKey());
+    sessionStorage.removeItem(key);
     const [name, changes, submittedAt] = JSON.parse(draft);
     if (submittedAt && Date.now() - submittedAt > IN_FLIGHT_MILLISECONDS) return;
     loadCells(new Map([...baseline, ...changes]));
@@ -293,7 +295,6 @@ export function enableAutosave(form, refresh) {
     if (form.matches("[aria-busy=true]")) return false; // its button or Save is about to load the new page
     form.ariaBusy = true;
     await new Promise((resolve) => setTimeout(resolve, DOUBLE_TAP_MILLISECONDS));
-    await refresh(); // for `draftTimezone`
     await pendingSave;
     form.ariaBusy = false;
     try {
@@ -309,7 +310,6 @@ export function enableAutosave(form, refresh) {
   return function updateForm(newForm, requestedAt) {
     if (!newForm) return; // the poll takes no more responses
     cover.hidden = getOfferedHours(newForm) === getOfferedHours(form);
-    draftTimezone = newForm.elements.timezone.value;
 
     const isEditing = form.hasAttribute("data-unsaved") || document.activeElement === nameField;
     if (!cover.hidden || pendingSave || requestedAt < changedAt || isEditing) return;
