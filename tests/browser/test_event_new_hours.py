@@ -475,6 +475,19 @@ def test_marked_days_stay_after_a_new_time_zone_that_the_page_has_not_heard_of(s
     assert (len(list_marks(tab)), get_notice(tab)) == (1, "")
 
 
+def test_marked_days_stay_if_she_reloads_instead_after_a_new_time_zone(system, tab):
+    poll = Event(system, start="00:00", end="24:00", duration=1440)
+    tab.open(poll.link)
+    tab.click("//*[@data-painter]//td[@tabindex]")
+    poll.call("PATCH", timezone="America/New_York")
+    tick(tab)
+    tab.evaluate("void (Event.prototype.preventDefault = () => {})")  # she agrees to leave the page
+
+    tab.reload()
+
+    assert (len(list_marks(tab)), get_notice(tab)) == (1, "")
+
+
 def test_page_of_a_rejected_form_gets_the_new_grid_without_sending_it_again(tab, poll):
     poll.respond("Dora", "10:00", "11:00")
     tab.click(hour("11 AM"))

@@ -17,8 +17,7 @@ export function getOfferedHours(form) {
  * Adds a hidden cover to the grid, and returns it. Its button awaits `prepareToLeave`, and loads the new page if that
  * returns true. The new page has the time zone of this one, so that the visitor's marks keep their meaning.
  */
-export function addCover(form, prepareToLeave) {
-  const isAllDay = form.querySelector("[name=free][value*='.24']"); // the name of a whole day's cell
+export function addCover(form, isAllDay, prepareToLeave) {
   const button = createElement("button", { type: "button" }, isAllDay ? gettext("Show the new days") : gettext("Show the new hours"));
   const message = createElement("p", {}, gettext("The days or hours have changed."));
   const cover = createElement("div", { id: "cover", hidden: true }, createElement("div", { className: "notice unsure" }, message, button));

@@ -63,6 +63,7 @@ export function enableAutosave(form, afterSave) {
   const painter = form.querySelector("[data-painter]");
   const renameNotice = form.querySelector("[data-renamed]");
   const nameTakenNotice = form.querySelector("[data-taken]");
+  const isAllDay = Boolean(painter.querySelector(`[name=free][value*=".${ALL_DAY_ROW}"]`));
   const isFirstResponse = !savedNameField.value;
   let baseline = parseBaseline(form); // a cell is null if its saved value is unknown
   let changedAt = 0;
@@ -263,9 +264,9 @@ export function enableAutosave(form, afterSave) {
   }
 
   function restoreDraft() {
-    // An all-day poll is shown in its own time zone, which may have changed. The URL then has that of the previous page.
-    const previousKey = getDraftKey(savedNameField.value, new URLSearchParams(location.search).get("timezone"));
-    const key = previousKey in sessionStorage ? previousKey : getDraftKey();
+    // The time zone of an all-day poll may have changed since the draft, but a whole day is the same in all of them.
+    const isOwnInAnyTimezone = (key) => key === getDraftKey(savedNameField.value, key.split(" ")[2]);
+    const key = (isAllDay && Object.keys(sessionStorage).find(isOwnInAnyTimezone)) || getDraftKey();
     const draft = sessionStorage.getItem(key);
     if (!draft) return;
     sessionStorage.removeItem(key);
@@ -291,7 +292,7 @@ export function enableAutosave(form, afterSave) {
   // On a slow connection, the visitor may have marked hours before this script was loaded.
   if (getCheckboxes().some((checkbox) => checkbox.checked !== checkbox.defaultChecked)) handleChange();
 
-  const cover = addCover(form, async () => {
+  const cover = addCover(form, isAllDay, async () => {
     if (form.matches("[aria-busy=true]")) return false; // its button or Save is about to load the new page
     form.ariaBusy = true;
     await new Promise((resolve) => setTimeout(resolve, DOUBLE_TAP_MILLISECONDS));
