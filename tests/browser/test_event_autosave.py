@@ -317,6 +317,7 @@ def test_added_day_appears_on_an_open_page(page: Page, event: Event) -> None:
     assert requests.patch(event.api, json={"dates": days}, headers=headers, timeout=30).ok
 
     page.evaluate(SWITCH_TAB)
+    page.get_by_role("button", name="Show the new hours").click()
 
     expect(hour_cell(page, "10:00", DAY + timedelta(days=1))).to_be_visible()
     expect(hour_cell(page, "10:00")).to_have_attribute("aria-selected", "true")

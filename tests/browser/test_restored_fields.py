@@ -125,6 +125,7 @@ def test_open_response_keeps_its_hours_when_the_poll_changes(visitor, system, ch
 
     event.call("PATCH", **change)
     visitor.evaluate(SWITCH_TAB)
+    visitor.click(button("Show the new hours"))
     visitor.wait_for(f"//body[not(@data-old)]{hour('12 PM', TUESDAY)}")
 
     assert read_marks(visitor) == [f"{TUESDAY}.12"]
