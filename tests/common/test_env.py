@@ -157,6 +157,13 @@ def test_error_about_an_invalid_url_hides_the_password(set_variable: Callable[[s
     assert "secret" not in str(exc_info.value)
 
 
+def test_error_about_a_url_without_a_password_mentions_none(set_variable):
+    set_variable("example.org")
+
+    with pytest.raises(ImproperlyConfigured, match=r"with a host\.$"):
+        env.url(NAME)
+
+
 @pytest.mark.parametrize("character", "/?#")
 def test_password_that_breaks_the_url_of_a_mail_server_is_told_to_be_encoded(set_variable, character):
     set_variable(f"smtp://ann:secret{character}1@mail.example.org:587")

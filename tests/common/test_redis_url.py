@@ -56,6 +56,7 @@ def test_every_example_is_valid(address: str) -> None:
     ("address", "message"),
     [
         ("http://:s3cret@one", "it must be like one of these"),
+        (":s3cret@one:6379", "it must be like one of these"),
         ("one:6379", "it must be like one of these"),
         ("redis+clusters://:s3cret@one", "it must be like one of these"),
         ("rediss+unix:///run/redis.sock", "it must be like one of these"),
