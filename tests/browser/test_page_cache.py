@@ -119,6 +119,23 @@ def test_poll_gets_a_removed_date_again(visitor, system, is_scheduled):
 
 
 @extended
+def test_grid_that_is_outdated_after_back_is_covered_and_keeps_its_marks(visitor, system):
+    event = Event(system)
+    visitor.open(event.link)
+    visitor.fill(field("Your name"), "Dora")
+    visitor.click("//td[contains(@aria-label, ' 09:00')]")
+    visitor.wait_for("//*[@data-state][normalize-space()='Saved']")
+    event.call("PATCH", end="18:00")
+    leave_and_go_back(visitor, "//header//a")
+
+    visitor.click(button("Show the new hours"))
+
+    visitor.wait_for("//td[contains(@aria-label, ' 17:00')]")
+    marks = visitor.evaluate("[...document.querySelectorAll('[name=free]:checked')].map(({ value }) => value)")
+    assert marks == [f"{DAY}.09"]
+
+
+@extended
 @also_in_webkit
 def test_edits_survive_back_from_a_confirmation_and_overwrite_no_other_field(visitor, system):
     event = untick_wednesday(visitor, system, is_scheduled=True)
