@@ -26,6 +26,7 @@ from user_service.store.connection import (
     Command,
     command,
     compare_and_set,
+    parse_scores,
     run,
     run_all,
     scan,
@@ -192,7 +193,7 @@ def _write_command(key: str, key_type: str, value: Any) -> Command:
         return command("HSET", key, *chain.from_iterable(value.items()))
     if key_type == "set":
         return command("SADD", key, *value)
-    return command("ZADD", key, *chain.from_iterable((score, member) for member, score in value))
+    return command("ZADD", key, *chain.from_iterable((score, member) for member, score in parse_scores(value)))
 
 
 def _remove_deleted_keys(migration_id: str) -> None:
