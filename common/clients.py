@@ -87,8 +87,10 @@ class ServiceClient:
 
     def check_health(self) -> dict[str, Any]:
         """Return the service's version and dependencies. If it is unhealthy, raise APIProblem with these as `extra`."""
+        # Queries use this prefix too, so a base URL at which they fail also fails here.
+        path = f"/{settings.PATH_PREFIXES[self.name]}health"
         with downstream.measure_downstream(self.name):
-            response, data = self._send("GET", "/health", settings.HEALTH_SECONDS)
+            response, data = self._send("GET", path, settings.HEALTH_SECONDS)
             report = self._require_object(response, data)
         status = response.status_code
         details: dict[str, Any] = {name: report[name] for name in ("version", "dependencies") if name in report}
