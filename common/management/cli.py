@@ -13,6 +13,24 @@ from common import __version__
 
 # Most of Django's other commands need a database.
 _DEVELOPER_COMMANDS = ("check", "collectstatic", "diffsettings", "shell", "spectacular")
+# These would fail without a remedy, or even succeed: `dumpdata` prints `[]`, which looks like a backup.
+_SQL_COMMANDS = (
+    "createcachetable",
+    "dbshell",
+    "dumpdata",
+    "flush",
+    "inspectdb",
+    "loaddata",
+    "makemigrations",
+    "migrate",
+    "optimizemigration",
+    "showmigrations",
+    "sqlflush",
+    "sqlmigrate",
+    "sqlsequencereset",
+    "squashmigrations",
+    "testserver",
+)
 _THIRD_PARTY_PREFIXES = ("django", "drf_", "rest_")
 
 
@@ -43,6 +61,11 @@ class ServiceUtility(ManagementUtility):
     def fetch_command(self, subcommand: str) -> BaseCommand:
         if subcommand == "test":
             sys.exit("The tests use pytest. Run `make test` in the root of the repository, or see tests/README.md.")
+        if subcommand in _SQL_COMMANDS:
+            sys.exit(
+                f"{subcommand} needs an SQL database, but W2Meet stores its data in Redis. To copy the users, run "
+                "`w2meet user-service export_users`. To save all data, run `w2meet backup`."
+            )
         return super().fetch_command(subcommand)
 
     def main_help_text(self, commands_only: bool = False) -> str:
