@@ -13,7 +13,8 @@ from rest_framework.request import Request
 from rest_framework.response import Response
 from rest_framework.views import APIView
 
-from common.api.fields import IntegerField
+from common.api.emails import EMAIL_MAX_LENGTH
+from common.api.fields import IntegerField, TextField
 from common.api.serializers import ServiceSerializer, StrictSerializer
 from user_service.models import User
 from user_service.serializers.users import UserPageSerializer
@@ -43,6 +44,18 @@ class PageQuerySerializer(StrictSerializer):
 
     limit = IntegerField(default=DEFAULT_PAGE_SIZE, min_value=1, max_value=MAX_PAGE_SIZE, help_text="Results per page.")
     cursor = CursorField(required=False, help_text="From the `next` URL of the previous page.")
+
+
+class UserQuerySerializer(PageQuerySerializer):
+    """The parameters that select a page of users."""
+
+    main_fields = ("search",)
+
+    search = TextField(
+        required=False,
+        max_length=EMAIL_MAX_LENGTH,
+        help_text="Only users whose email or name contains this, or who have this id in the audit log.",
+    )
 
 
 class KeysetPagination(BasePagination, Generic[T]):

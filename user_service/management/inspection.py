@@ -2,7 +2,6 @@
 
 import heapq
 import shlex
-import unicodedata
 from argparse import ArgumentParser, ArgumentTypeError
 from collections.abc import Callable, Iterable, Sequence
 from datetime import date
@@ -72,16 +71,6 @@ def format_next_page(cursor: str, search: str, flags: Sequence[str] = ()) -> str
     """Return the hint with the options that print the next page."""
     search_option = ["--search", search] if search else []
     return f"There are more: {shlex.join([*flags, *search_option, '--cursor', cursor])}"
-
-
-def contains_text(search: str, *values: str) -> bool:
-    """Return whether any of the values contains the search text, regardless of case and of Unicode composition."""
-    folded_search = _fold(search)
-    return any(folded_search in _fold(value) for value in values)
-
-
-def _fold(text: str) -> str:
-    return unicodedata.normalize("NFKC", text).casefold()
 
 
 def select_first(items: Iterable[_Item], count: int, key: Callable[[_Item], str]) -> list[_Item]:

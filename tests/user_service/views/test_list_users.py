@@ -1,13 +1,18 @@
 """GET /users."""
 
 import base64
+import json
 import re
 from collections.abc import Callable, Iterator
+from contextlib import ExitStack
 from itertools import count, islice
+from urllib.parse import urlencode
 
 import pytest
 from rest_framework.test import APIClient
 
+from common import concurrency
+from tests.support.commands import call
 from tests.support.problems import get_field_errors
 from tests.support.threads import call_concurrently
 from tests.support.user_data import UNUSUAL_EMAILS
@@ -188,3 +193,42 @@ def test_bucket_with_many_users_is_listed_completely(
 
     expected = [emails[start : start + limit] for start in range(0, len(emails), limit)]
     assert list(pages(client, f"/users?limit={limit}")) == expected
+
+
+@pytest.mark.parametrize(
+    ("search", "found"),
+    [
+        ("MÜLLER", ["ida@example.org", "zoe@example.com"]),
+        (" mu\u0308ller ", ["ida@example.org", "zoe@example.com"]),
+        ("example.com", ["zoe@example.com"]),
+        ("*", []),
+    ],
+)
+def test_search_finds_the_same_users_as_the_command(client, create_user, search, found):
+    create_user("bob@example.org", name="Bob")
+    create_user("ida@example.org", name="Ida Müller")
+    create_user("zoe@example.com", name="Zoe Müller")
+
+    assert list_all_emails(client, f"/users?{urlencode({'search': search, 'limit': 1})}") == found
+    listed = json.loads(call("list_users", "--search", search, "--json").out)
+    assert [user["email"] for user in listed["results"]] == found
+
+
+@pytest.mark.parametrize("search", ["", " ", "x" * 300, "a\x00"], ids=["empty", "blank", "long", "null"])
+def test_invalid_search_is_rejected(client, search):
+    [(field, code)] = get_field_errors(client.get("/users", {"search": search}))
+
+    assert field == "search"
+    assert code != "unknown"
+
+
+def test_search_waits_for_other_large_queries(client, monkeypatch):
+    monkeypatch.setattr(concurrency, "PERMIT_TIMEOUT_SECONDS", 0.01)
+    with ExitStack() as large_queries:
+        for _ in range(concurrency.MAX_HEAVY_REQUESTS):
+            large_queries.enter_context(concurrency.permits.semaphore)
+
+        assert client.get("/users?search=ann").status_code == 503
+        assert client.get("/users").status_code == 200
+
+    assert client.get("/users?search=ann").status_code == 200

@@ -16,13 +16,13 @@ from user_service.contrib.events.models import Event
 from user_service.management.inspection import (
     EMPTY_CELL,
     add_list_arguments,
-    contains_text,
     format_interval,
     format_next_page,
     select_first,
     serialize_interval,
 )
 from user_service.pagination import KeysetPagination, PageQuerySerializer
+from user_service.services.search import contains_text
 
 COLUMNS = ("created", "kind", "state", "next", "title", "id or link")
 
