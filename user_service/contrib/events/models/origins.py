@@ -1,10 +1,10 @@
-"""How an event was created, and the fields that only this kind of event has."""
+"""The kinds of event, each with its rules and the fields that only it has."""
 
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from datetime import date, datetime
 from math import ceil
-from typing import NamedTuple
+from typing import ClassVar, NamedTuple
 from zoneinfo import ZoneInfo
 
 from common.domain import week
@@ -13,6 +13,30 @@ from common.domain.timezones import DAY, DAY_MINUTES, MINUTE, from_epoch_minutes
 from user_service.contrib.events.models.times import Hours, Slot, hours_to_intervals
 
 DEFAULT_DURATION = 60  # minutes
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Rules:
+    """How a kind of event behaves. Branch on one of these rules, and on the kind only for its fields or its wording.
+
+    Attributes:
+        takes_responses: Participants add themselves, and share only the hours that they were asked about. Otherwise
+            they are booked by someone who may see their availability, and are the event's only reason to exist.
+        needs_everyone: A change needs all participants. Otherwise, required participants or a quorum may be enough.
+        can_reopen: The event can be without a scheduled time.
+        has_page: It has a link that participants open, where they can decline, and where it is changed step by step.
+        has_organizer: Someone manages it with a key. Otherwise, its subscribers are invitees.
+        organizer_must_attend: Its creator is a participant who cannot decline.
+        introduces_attendees: Participants may learn each other's emails, and the title may be made of their names.
+    """
+
+    takes_responses: bool
+    needs_everyone: bool
+    can_reopen: bool
+    has_page: bool
+    has_organizer: bool
+    organizer_must_attend: bool
+    introduces_attendees: bool
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -37,6 +61,16 @@ class Poll(_Origin):
         closes_at: When it stops accepting responses, in minutes since the epoch.
         required_names: The normalized names of the required participants. If it is empty, all count equally.
     """
+
+    rules: ClassVar[Rules] = Rules(
+        takes_responses=True,
+        needs_everyone=False,
+        can_reopen=True,
+        has_page=True,
+        has_organizer=True,
+        organizer_must_attend=False,
+        introduces_attendees=False,
+    )
 
     start: int
     end: int
@@ -125,6 +159,16 @@ class PageBooking(_Origin):
         original_date: For such a meeting, where it came from. That series may no longer exist.
     """
 
+    rules: ClassVar[Rules] = Rules(
+        takes_responses=False,
+        needs_everyone=True,
+        can_reopen=False,
+        has_page=True,
+        has_organizer=True,
+        organizer_must_attend=True,
+        introduces_attendees=True,
+    )
+
     buffer: int = 0
     detached_dates: Mapping[date, DetachedDate] = field(default_factory=dict)
     original_date: OriginalDate | None = None
@@ -157,6 +201,16 @@ class ApiBooking(_Origin):
         invitation_timezone: The time zone that the client chose for a single meeting, which is stored in UTC. Invitees
             who are not users read the time in it.
     """
+
+    rules: ClassVar[Rules] = Rules(
+        takes_responses=False,
+        needs_everyone=True,
+        can_reopen=False,
+        has_page=False,
+        has_organizer=False,
+        organizer_must_attend=False,
+        introduces_attendees=False,
+    )
 
     buffer: int = 0
     booking_id: str | None = field(default=None, compare=False)

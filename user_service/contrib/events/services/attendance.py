@@ -77,7 +77,7 @@ def check_can_decline(event: Event, participant: Participant, credentials: Crede
 
     An API client can add anyone to a poll with the organizer's key. Those participants can decline for themselves.
     """
-    if event.is_organized_by(participant) and (event.is_booking or credentials.is_organizer(event)):
+    if event.is_organized_by(participant) and (event.rules.organizer_must_attend or credentials.is_organizer(event)):
         raise OrganizerCannotDecline
 
 
@@ -111,7 +111,7 @@ def _get_visible_users(aggregate: EventAggregate, credentials: Credentials) -> l
     if not credentials.is_organizer(aggregate.event):
         own = credentials.get_own_participant(aggregate)
         return [participant for participant in users if participant is own]
-    if not aggregate.event.is_booking:
+    if aggregate.event.rules.takes_responses:
         return users
     visible_emails = set()
     if caller and (caller.has_scope(Scope.FREEBUSY) or caller.has_scope(Scope.WRITE_USERS)):

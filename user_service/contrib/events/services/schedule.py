@@ -43,7 +43,7 @@ def schedule_event(
         OutsideHours: `if_free` is given, and the slot is not within the hours of the event.
         NotFree: A participant who has to be free is not.
     """
-    if store.get(event_id).event.is_booking:
+    if store.get(event_id).event.rules.needs_everyone:
         return reschedule_booking(event_id, slot, series, credentials)
 
     def edit(aggregate: EventAggregate) -> EventAggregate:
@@ -107,9 +107,11 @@ def restore_date(event_id: str, day: date, credentials: Credentials, *, despite_
         return _build_with_schedule(aggregate, changes.with_restored_date(aggregate.event, day), credentials)
 
     def get_gains(old: EventAggregate, new: EventAggregate, now: datetime) -> Gains:
-        checked = list(new.participants.values()) if new.event.is_booking else new.required_participants
+        checked = new.required_participants
         if despite_conflicts:
-            checked = [other for other in checked if new.event.is_booking and not new.event.is_organized_by(other)]
+            checked = [
+                other for other in checked if new.event.rules.needs_everyone and not new.event.is_organized_by(other)
+            ]
         gains = changes.get_gains(old, new, now)
         return {other.name: gains[other.name] for other in checked if other.name in gains}
 
@@ -138,7 +140,9 @@ def build_rescheduled(
 def _build_with_schedule(aggregate: EventAggregate, event: Event, credentials: Credentials) -> EventAggregate:
     """Return the aggregate with exactly the slot and the series of `event`."""
     credentials.check_can_change(aggregate)
-    if event.is_booking:
+    if event.slot is None and not event.rules.can_reopen:
+        raise Conflict("A booking cannot be reopened. Delete the event to cancel it.")
+    if event.slot and not event.rules.takes_responses:
         return build_rescheduled_booking(aggregate, event.slot, event.series, credentials.caller)
     validate_series(event)
     return changes.reschedule(aggregate, event, timezone.now())

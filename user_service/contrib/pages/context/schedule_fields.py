@@ -30,7 +30,7 @@ def build_schedule_fields(event: Event, params: QueryDict, tz: ZoneInfo, now: da
     The parameter `typed_in` is the time zone of the other parameters. `week_start` is no field: it is the time at which
     the week of the next meeting starts. In another time zone than the event's, that is in the middle of a date.
     """
-    fields = _build_series_fields(event, tz, now) if event.as_poll.weekdays else {}
+    fields = _build_series_fields(event, tz, now) if event.poll and event.poll.weekdays else {}
     typed = get_typed_fields(params)
     if typed.get("repeat") not in ("", *FREQUENCIES):
         typed.pop("repeat", None)

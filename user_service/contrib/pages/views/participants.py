@@ -203,7 +203,7 @@ def _validate_personal_link(aggregate: EventAggregate, link: str, tz: ZoneInfo, 
         raise InvalidRequest(message)
     if not authentication.is_valid_key(aggregate, key):
         advice = gettext("Contact the organizer.")
-        if not aggregate.event.slot and has_time_to_respond(aggregate.event.as_poll, tz, timezone.now()):
+        if not aggregate.event.slot and has_time_to_respond(aggregate.event.get_poll(), tz, timezone.now()):
             advice = gettext("If the poll lists your name, ask the organizer for a new link. Otherwise, answer again.")
         raise InvalidRequest(" ".join([gettext("This personal link no longer works."), advice]))
     return key

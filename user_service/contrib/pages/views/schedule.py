@@ -67,7 +67,7 @@ class ScheduleView(ConfirmView):
 
         try:
             requested = parse_schedule_form(request.POST, aggregate, get_page_timezone(request, event))
-            if event.is_booking:  # the service always checks the attendees of a booking
+            if event.rules.needs_everyone:  # the service then checks all attendees
                 return self._schedule(requested.event, if_free=None)
             return self._schedule_poll(aggregate, requested.event, requested.if_free)
         except ValidationError as exc:
@@ -176,7 +176,7 @@ class ScheduleView(ConfirmView):
         else:
             title, confirm_label = gettext("Cancel the scheduled time?"), gettext("Cancel it")
             text = gettext("%(agreed)s will be removed from subscribed calendars, and people can answer again.")
-            if not has_time_to_respond(event.as_poll, tz, timezone.now()):
+            if not has_time_to_respond(event.get_poll(), tz, timezone.now()):
                 text = gettext(
                     "%(agreed)s will be removed from subscribed calendars. People can’t answer, because the poll’s "
                     "deadline or its last day has passed. You can change both under “Edit poll”."

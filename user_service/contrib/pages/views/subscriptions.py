@@ -78,7 +78,7 @@ class SubscriptionView(ConfirmView):
         credentials = authentication.get_visitor_credentials(self.request, aggregate)
         is_organizer = credentials.is_organizer(event)
         participant = credentials.get_own_participant(aggregate)
-        if not (is_organizer or participant or event.is_booking):
+        if event.rules.takes_responses and not (is_organizer or participant):
             return super().get(self.request, event_id)  # the visitor has to respond first
 
         credentials.check_rate_limit(RateLimit.EMAIL)
