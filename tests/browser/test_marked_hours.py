@@ -70,7 +70,7 @@ def test_hours_follow_her_to_her_phone_and_prevent_a_booking(system, users, dora
     assert event.hours("Dora") == ["09:00-11:00"]
     laptop.fill(field("Your name"), "Eve")
     laptop.click("//h1")
-    laptop.wait_for(text("Under another name, marked hours"))
+    laptop.wait_for(text("Is Dora now called Eve?"))
 
     event.call("PUT", "/slot", **slot)
     phone.open(f"{users.url}/event/book?{urlencode({'attendees': dora, **slot})}")

@@ -9,9 +9,10 @@ from django.utils.html import strip_tags
 from tests.support.access import auth_headers
 from tests.support.pages import read_form, read_markup
 from user_service.contrib.events import store
+from user_service.contrib.events.identifiers import hash_key
 from user_service.contrib.events.models import ResponseInput
 from user_service.contrib.events.permissions import Credentials
-from user_service.contrib.events.services.participants import save_response
+from user_service.contrib.events.services.participants import Holder, save_edited_response, save_response
 from user_service.contrib.pages.cookies import KEY_COOKIES
 
 BEN, CLEO = "b" * 24, "c" * 24
@@ -42,7 +43,11 @@ class Poll:
         return store.get(self.id)
 
     def respond(self, name, key):
-        save_response(self.id, name, ResponseInput(), Credentials(key))
+        """Respond as on the page. With the organizer's key, that is the organizer's own response."""
+        if key == self.key:
+            save_edited_response(self.id, name, ResponseInput(), Credentials(key), name, Holder(None, hash_key(key)))
+        else:
+            save_response(self.id, name, ResponseInput(), Credentials(key))
 
     def call(self, method, path, body=None, key=None):
         response = self._api_request(method, f"/events/{self.id}{path}", key or self.key, body)

@@ -6,6 +6,9 @@ from django.dispatch import Signal
 # UserChange. Each receiver returns a Transaction on the event's bucket, which is written atomically with the event.
 event_users_changing = Signal()
 
+# A new key has ended the subscription of a guest, who still attends. Arguments: `event_id` and `email`.
+subscription_ended = Signal()
+
 # `show_event` is showing an event. Argument: `aggregate`. Each receiver returns a Section to add.
 event_sections_requested = Signal()
 

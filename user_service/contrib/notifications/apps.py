@@ -5,7 +5,12 @@ from django.conf import settings
 from django.core.checks import register
 
 from user_service import signals
-from user_service.contrib.events.signals import event_sections_requested, event_users_changing, resend_requested
+from user_service.contrib.events.signals import (
+    event_sections_requested,
+    event_users_changing,
+    resend_requested,
+    subscription_ended,
+)
 from user_service.contrib.notifications.checks import check_sender
 
 
@@ -16,7 +21,7 @@ class NotificationsConfig(AppConfig):
 
     def ready(self) -> None:
         from user_service.contrib.notifications.management import inspection  # noqa: PLC0415  needs the app registry
-        from user_service.contrib.notifications.services import users  # noqa: PLC0415  needs the app registry
+        from user_service.contrib.notifications.services import subscriptions, users  # noqa: PLC0415  likewise
 
         register(check_sender)
         # Connect these even without MAIL_URL. Delivery logs still exist if it was set earlier, or is only set for
@@ -26,6 +31,7 @@ class NotificationsConfig(AppConfig):
         signals.email_change_scan_requested.connect(users.change_email_in_all_logs)
         event_sections_requested.connect(inspection.build_recipient_section)
         resend_requested.connect(inspection.resend_invitation)
+        subscription_ended.connect(subscriptions.end_without_cancellation)
         if not settings.MAIL_URL:
             return
 

@@ -53,7 +53,9 @@ def get_visitor_credentials(request: HttpRequest, aggregate: EventAggregate, nam
         namesake = aggregate.get_participant(request.POST.get("name", ""))
         is_own_name = namesake is not None and namesake is credentials.get_visitor(aggregate)
         if "new_guest" in request.POST and not is_own_name:  # another tab has switched to the organizer
-            return replace(credentials, key=None, is_caller_someone_else=True)
+            is_organizers_login = Credentials(caller=credentials.caller).is_organizer(aggregate.event)
+            caller = None if is_organizers_login else credentials.caller
+            return replace(credentials, key=None, caller=caller, is_caller_someone_else=False)
     elif "person" in request.GET and credentials.is_caller_someone_else:
         login = replace(credentials, key=None, is_caller_someone_else=False)
         edited = aggregate.get_participant(request.GET.get("person", ""))

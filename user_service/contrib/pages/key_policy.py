@@ -8,13 +8,13 @@ there depends on a key that the browser has:
 - The key in a booking form opens nothing, and works for one user: `build_booking_digest` and `can_resubmit_booking`.
 - After a logout, pages ask for the login instead of a personal link: `has_login` and `belongs_to_login`.
 
-Someone for whom the organizer responds has no key at all, with or without a login.
+Nor does a browser get a key for any other response that a login owns, or for someone for whom the organizer responds.
 """
 
 from django.conf import settings
 from django.http import HttpRequest, HttpResponse
 
-from user_service.access.models import Caller
+from user_service.access.models import Caller, Scope
 from user_service.contrib.events.identifiers import build_keyless_digest, generate_key, hash_key
 from user_service.contrib.events.models import CanceledMeeting, Event, Participant
 from user_service.contrib.events.permissions import Credentials
@@ -38,11 +38,18 @@ def activate_key(
 def refresh_keys(request: HttpRequest, response: HttpResponse, event: Event, caller: Caller | None) -> None:
     """Update the keys of a browser that opens the page of an event."""
     key = cookies.get_key(request)
-    if key is None and not is_managed_by(event, caller):
+    can_own_response = caller is not None and bool(caller.email) and caller.has_scope(Scope.SELF)
+    if key is None and not (can_own_response or is_managed_by(event, caller)):
         # Issue the key now, so that submitting the form twice does not add a second participant.
         activate_key(request, response, event, generate_key(), caller)
     elif not all(_may_keep(other, event, caller) for other in cookies.get_all_keys(request)):
         activate_key(request, response, event, key, caller)
+
+
+def drop_key(request: HttpRequest, response: HttpResponse, event: Event, key: str) -> None:
+    """Remove a key that has ended. The next guest would get it, although other devices may still have it."""
+    active_key, keys = cookies.get_key(request), [other for other in cookies.get_all_keys(request) if other != key]
+    cookies.replace_keys(request, response, event.id, active_key if active_key in keys else None, keys)
 
 
 def _may_keep(key: str | None, event: Event, caller: Caller | None) -> bool:

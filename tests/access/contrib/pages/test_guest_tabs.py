@@ -57,10 +57,11 @@ def subscribe_participant(poll, name, email):
 
 
 def read_controls(page):
-    """Return the forms, fields, buttons and links, except for what a login adds: switching, and *Use my week*."""
+    """Return the forms, fields, buttons and links, except for what a login adds: switching, and claiming."""
     main = read_markup(page).partition("<main")[2].partition("</main>")[0]
     tags = re.findall(r"<(?:form|input|button|a|summary)\b[^>]*>[^<]*", main)
-    return [tag.strip() for tag in tags if not re.search('csrf|I’m (the|Dora)|id="visitor"|Use my week', tag)]
+    of_login = 'csrf|I’m (the|Dora)|id="visitor"|Use my week|This is my answer'
+    return [tag.strip() for tag in tags if not re.search(of_login, tag)]
 
 
 @pytest.mark.parametrize("login", [ANN, DORA])

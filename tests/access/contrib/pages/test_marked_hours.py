@@ -9,7 +9,7 @@ import pytest
 
 from tests.support import commands
 from tests.support.access import ANN
-from tests.support.page_polls import BEN, SLOT, Poll, open_browser, press, read_text, save
+from tests.support.page_polls import SLOT, Poll, open_browser, press, read_text, save
 from tests.support.pages import read_form
 from tests.support.timezone_rules import use_rules
 from user_service.contrib.events import store, tasks
@@ -85,7 +85,7 @@ def test_hours_are_hers_on_her_phone_and_prevent_a_booking(new_poll, laptop, dor
     assert "Lunch" in read_text(open_browser(token=dora).get("/start"))
 
 
-def test_organizer_is_reserved_until_a_guest_renames_her_response(new_poll, ann, reserved):
+def test_organizer_is_reserved_under_any_name(new_poll, ann, reserved):
     browser = open_browser(token=ann)
     save(browser, new_poll.path, free=NINE)
     new_poll.schedule()
@@ -93,24 +93,7 @@ def test_organizer_is_reserved_until_a_guest_renames_her_response(new_poll, ann,
 
     save(browser, f"{new_poll.path}?person=Ann", name="Eve", sure="renamed")
 
-    assert reserved(ANN) == []
-
-
-def test_rename_by_a_guest_is_announced_and_ends_the_tie(poll, laptop, dora, reserved):
-    assert "Under another name, marked hours are a guest’s" in read_text(laptop.get(poll.path))
-    assert "reserve" not in read_text(open_browser(token=dora).get(poll.path))
-
-    page = save(laptop, poll.path, name="Eve", sure="renamed")
-
-    assert "for Dora only under that name." in read_text(page)
-    assert "Eve (you)" not in read_text(open_browser(token=dora).get(poll.path))
-    poll.schedule()
-    assert reserved() == []
-
-
-def test_week_under_another_name_warns_before_a_tap(new_poll, laptop):
-    assert "reserve" not in read_text(laptop.get(new_poll.path))
-    assert "for Dora only under that name." in read_text(save(laptop, new_poll.path, name="Dee", week=DORA))
+    assert reserved(ANN) == ["01-07T09:00"]
 
 
 def test_open_access_says_that_hours_reserve_nothing(new_poll, dora, settings, reserved):
@@ -131,11 +114,11 @@ def test_open_access_says_that_hours_reserve_nothing(new_poll, dora, settings, r
     assert reserved() == []
 
 
-def test_older_response_becomes_hers_when_she_saves_it_again(new_poll, laptop, reserved):
+def test_older_response_becomes_hers_when_she_claims_it(new_poll, laptop, reserved):
     save(open_browser(LAPTOP), new_poll.path, name="Dora", free=NINE)
 
-    assert "Save this answer again" in read_text(laptop.get(new_poll.path))
-    assert "Save this answer again" not in read_text(save(laptop, new_poll.path))
+    save(laptop, new_poll.path, claim="1")
+
     new_poll.schedule()
     assert reserved() == ["01-07T09:00"]
 
@@ -147,19 +130,6 @@ def test_repeated_intervals_with_a_token_stay_those_of_a_guest(new_poll, ann, re
     new_poll.schedule()
 
     assert reserved(ANN) == []
-
-
-def test_empty_form_with_another_name_adds_a_guest_beside_her(new_poll, dora):
-    form = read_form(open_browser(token=dora).get(new_poll.path))
-
-    for name in ("Dora", "Eve", "Dora"):
-        assert open_browser(token=dora).post(new_poll.path, form | {"name": name, "free": NINE}).status_code == 302
-
-    assert list(new_poll.stored.participants) == ["ben", "cleo", "dora", "eve"]
-
-
-def test_guest_is_not_advised_to_take_the_name_of_her_response(poll, dora):
-    assert "Hours marked here don’t" in read_text(open_browser(BEN, token=dora).get(poll.path))
 
 
 def test_organizer_who_corrects_her_name_answers_no_added_hours_for_her(poll, ann, reserved):
@@ -258,7 +228,7 @@ def test_unmarked_hours_do_not_free_her_second_response(poll, root, reserved):
     "calls",
     [
         pytest.param([("DELETE", "/people/Dora")], id="removal"),
-        pytest.param([("PUT", "/people/Dora", {"name": "Eve"}), ("POST", "/people/Eve/key")], id="handover"),
+        pytest.param([("POST", "/people/Dora/key")], id="new link"),
         pytest.param([("PUT", "/people/Dora", {"intervals": []})], id="unmarked"),
         pytest.param([("DELETE", "/slot")], id="reopening"),
         pytest.param([("DELETE", "")], id="deletion"),
@@ -274,24 +244,13 @@ def test_change_by_the_organizer_frees_her(poll, reserved, calls):
     assert reserved() == []
 
 
-@pytest.mark.parametrize(("subscribed", "kept"), [(DORA, []), ("eve@example.org", ["eve@example.org"])])
-def test_handover_ends_only_her_emails(poll, subscribed, kept):
+@pytest.mark.parametrize("subscribed", [DORA, "eve@example.org"])
+def test_new_link_ends_her_emails(poll, subscribed):
     edit_stored(poll, notification_email=subscribed)
-
-    poll.call("PUT", "/people/Dora", {"name": "Eve"})
-    poll.call("POST", "/people/Eve/key")
-
-    assert list(poll.stored.recipients) == kept
-
-
-def test_new_link_hands_nothing_over_once_she_has_her_name_again(poll, reserved):
-    poll.schedule()
-    poll.call("PUT", "/people/Dora", {"name": "Eve"})
-    poll.call("PUT", "/people/Eve", {"name": "Dora"})
 
     poll.call("POST", "/people/Dora/key")
 
-    assert reserved() == ["01-07T09:00"]
+    assert not poll.stored.recipients
 
 
 def test_declines_and_skipped_dates_free_her(poll, dora, reserved):
@@ -307,9 +266,9 @@ def test_declines_and_skipped_dates_free_her(poll, dora, reserved):
     assert reserved() == ["01-21T09:00"]
 
 
-def test_hours_that_were_added_while_she_had_declined_are_unseen(poll, laptop, reserved):
+def test_hours_that_were_added_while_she_had_declined_are_unseen(poll, dora, laptop, reserved):
     poll.schedule(**at("12:00", "13:00"))
-    poll.decline("Dora", LAPTOP)
+    poll.decline("Dora", dora)
     poll.call("PATCH", "", {"end": "13:00"})
 
     press(laptop, laptop.get(poll.path), "I can come after all")
@@ -398,7 +357,7 @@ def test_copy_of_the_invitation_in_her_calendar_blocks_no_undo(api_request, poll
     poll.schedule()
     copy = {"kind": "busy", "intervals": [SLOT]}
     assert api_request("PUT", f"/users/{DORA}/calendars/work", dora, copy).status_code < 300
-    poll.decline("Dora", LAPTOP)
+    poll.decline("Dora", dora)
 
     page = press(laptop, laptop.get(poll.path), "I can come after all")
 

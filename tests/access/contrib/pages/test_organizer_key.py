@@ -36,7 +36,7 @@ def book(browser: Client) -> str:
 
 
 def respond(browser: Client, path: str, name: str) -> None:
-    form = read_form(browser.get(path)) | {"name": name, "free": ["2030-01-07.12"]}
+    form = read_form(browser.get(path)) | {"name": name, "free": ["2030-01-07.12"], "sure": "renamed"}
     assert browser.post(path, form, headers=ORIGIN).status_code == 302
 
 
@@ -168,7 +168,7 @@ def test_logged_in_organizer_responds_and_retries_without_any_key(ann: str, api_
     form = read_form(browser.get(path))
 
     for url, name in [(f"{path}?person=", "Dora"), (path, "Annie")] * 2:
-        assert browser.post(url, form | {"name": name}, headers=ORIGIN).status_code == 302
+        assert browser.post(url, form | {"name": name, "sure": "renamed"}, headers=ORIGIN).status_code == 302
 
     people = api_request("GET", path.replace("event", "events"), ann).json()["people"]
     assert (sorted(person["name"] for person in people), get_keys(browser)) == (["Annie", "Dora"], [])

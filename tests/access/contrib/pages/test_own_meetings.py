@@ -194,7 +194,7 @@ def create_poll(browser: Client, title: str = "Lunch") -> str:
 def test_creator_manages_a_poll_on_another_device(ann: str, bob: str, create_token: CreateToken) -> None:
     laptop, phone = browse(ann), browse(ann)
     path = create_poll(laptop)
-    assert laptop.post(path, read_form(laptop.get(path)) | {"name": "Annie"}).status_code == 302
+    assert laptop.post(path, read_form(laptop.get(path)) | {"name": "Annie", "sure": "1"}).status_code == 302
 
     assert read_form(phone.get(path))["name"] == ["Annie"]
     assert phone.post(f"{path}/change", read_form(phone.get(f"{path}/change")) | {"title": "Tea"}).status_code == 302

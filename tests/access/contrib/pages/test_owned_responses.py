@@ -47,9 +47,9 @@ def can_save(api_request, poll):
     )
 
 
-def test_login_and_key_take_turns(poll, phone):
+def test_her_devices_take_turns(poll, phone, laptop):
     assert read_form(phone.get(poll.path)).get("free") == [NINE]
-    assert read_form(save(open_browser(LAPTOP), poll.path, free=TEN))["free"] == [TEN]
+    assert read_form(save(laptop, poll.path, free=TEN))["free"] == [TEN]
     assert read_form(save(phone, poll.path, free=[NINE, TEN]))["free"] == [NINE, TEN]
     assert list(poll.stored.participants) == ["ben", "cleo", "dora"]
     assert poll.stored.user_participants == []
@@ -87,12 +87,6 @@ def test_only_that_user_with_the_scope_self_has_access(phone, dora, bob, create_
     assert [can_save(token) for token in tokens] == [True, False, False, False]
 
 
-def test_guest_who_took_the_week_by_mistake_is_not_tied_to_the_login(poll, laptop, dora, can_save):
-    save(laptop, poll.path, name="Eve", sure="renamed", free=NINE)
-
-    assert not can_save(dora, "Eve")
-
-
 def test_guest_in_the_form_of_the_organizer_is_not_tied_to_her_after_a_new_link(poll, ann):
     browser = open_browser(token=ann)
     save(browser, poll.path, week=ANN)
@@ -117,20 +111,10 @@ def test_organizer_keeps_her_response_beside_one_that_has_her_key(poll, ann):
     assert read_form(save(browser, poll.path, free=NINE))["before"] == ["Ann"]
 
 
-def test_edit_by_the_organizer_and_a_new_link_lock_no_user_out(poll, ann, dora, can_save):
+def test_edit_by_the_organizer_locks_no_user_out(poll, ann, dora, can_save):
     save(open_browser(token=ann), f"{poll.path}?person=Dora", free=NINE)
-    poll.call("POST", "/people/Dora/key")
 
     assert can_save(dora)
-
-
-def test_new_link_keeps_the_login_of_a_user_who_responded_with_the_key_of_the_organizer(poll, bob, can_save):
-    save(open_browser(poll.key, token=bob), poll.path, week=BOB)
-    assert can_save(bob, "Bob")
-
-    poll.call("POST", "/people/Bob/key")
-
-    assert can_save(bob, "Bob")
 
 
 def test_login_keeps_the_response_when_the_laptop_uses_the_week_for_a_while(poll, phone, laptop, dora, can_save):
@@ -140,13 +124,14 @@ def test_login_keeps_the_response_when_the_laptop_uses_the_week_for_a_while(poll
     assert can_save(dora)
 
 
-def test_week_of_another_user_takes_the_response_from_the_login(poll, phone, dora, bob, can_save):
-    laptop = open_browser(LAPTOP, token=bob)
+def test_week_of_another_user_takes_the_response_from_the_login(api_request, poll, dora, bob, can_save):
+    key = api_request("POST", f"/events/{poll.id}/people/Dora/key", poll.key).json()["key"]
+    browser = open_browser(key, token=bob)
 
-    save(laptop, poll.path, confirmed_week=BOB)
+    save(browser, poll.path, confirmed_week=BOB)
     assert not can_save(dora)
-    save(laptop, poll.path, free=TEN)
-    assert not can_save(dora)
+    save(browser, poll.path, free=TEN)
+    assert [can_save(secret) for secret in (dora, key, bob)] == [False, False, True]
 
 
 def test_taken_name_leads_to_the_login(poll, phone):
@@ -168,7 +153,7 @@ def test_next_user_with_the_email_has_no_access(api_request, phone, root, create
     assert api_request("DELETE", f"/users/{DORA}", root).status_code == 204
     create_user(DORA)
 
-    assert [can_save(token) for token in (create_token(DORA), LAPTOP)] == [False, True]
+    assert not can_save(create_token(DORA))
 
 
 @pytest.mark.parametrize("has_declined", [False, True])
@@ -181,7 +166,7 @@ def test_delete_user_leaves_the_response_of_a_guest_without_the_id(poll, phone, 
     assert commands.call("delete_user", DORA, "--yes").code == 0
 
     assert user_id not in str(get_redis_connection().hgetall(keys.event(poll.id)))
-    assert "Dora (you)" in read_text(open_browser(LAPTOP).get(poll.path))
+    assert "Dora" in read_text(open_browser(poll.key).get(poll.path))
 
 
 def test_delete_user_keeps_the_owners_of_other_responses(poll, phone, dora, bob, can_save):
@@ -193,43 +178,7 @@ def test_delete_user_keeps_the_owners_of_other_responses(poll, phone, dora, bob,
     assert can_save(dora)
 
 
-def test_rename_with_the_key_keeps_the_login(poll, phone, laptop, dora, can_save):
-    save(laptop, poll.path, name="Dee", sure="renamed")
-
-    assert can_save(dora, "Dee")
-
-
-def test_user_whom_a_program_has_named_keeps_her_hours_after_a_new_link(poll, root, bob, can_save):
-    poll.call("PUT", "/people/Bee", {"email": BOB}, key=root)
-    save(open_browser(token=bob), poll.path, free=NINE)
-
-    poll.call("POST", "/people/Bee/key")
-
-    assert can_save(bob, "Bee")
-
-
-def test_rename_and_new_link_hand_the_response_over(api_request, poll, phone, ann, dora, can_save):
-    poll.call("PUT", "/people/Dora", {"name": "Eve"})
-    confirmation = open_browser(token=ann).post(f"{poll.path}/people", {"renew": "Eve"})
-
-    poll.call("POST", "/people/Eve/key")
-
-    assert not can_save(dora, "Eve")
-    assert api_request("GET", f"/events/{poll.id}/people/Eve", dora).status_code == 401
-    assert "then belongs to no account" in read_text(confirmation)
-
-
-def test_week_asks_before_it_replaces_owned_hours_with_another_name(poll, phone, laptop):
-    save(laptop, poll.path, name="Eve", sure="renamed")
-
-    page = phone.post(poll.path, read_form(phone.get(poll.path)) | {"week": DORA})
-
-    assert "Are you Eve?" in read_text(page)
-    assert poll.stored.user_participants == []
-    assert 'name="person" value="Eve"' not in page.text  # "No" must not lead back to this response
-
-
-def test_new_link_hands_over_the_hours_of_the_organizer_before_a_rename(poll, ann):
+def test_new_link_hands_over_the_hours_of_the_organizer(poll, ann):
     browser = open_browser(token=ann)
     save(browser, poll.path, week=ANN)
     save(browser, poll.path, free=NINE)
@@ -237,60 +186,3 @@ def test_new_link_hands_over_the_hours_of_the_organizer_before_a_rename(poll, an
     poll.call("POST", "/people/Ann/key")
 
     assert "Ann (you)" not in read_text(browser.get(poll.path))
-
-
-def test_new_link_says_that_a_renamed_week_is_not_handed_over(poll, ann):
-    poll.call("PUT", "/people/Dora", {"name": "Eve"})
-
-    confirmation = open_browser(token=ann).post(f"{poll.path}/people", {"renew": "Eve"})
-
-    assert "change its hours first" in read_text(confirmation)
-
-
-@pytest.mark.parametrize("uses_page", [False, True])
-def test_new_link_after_her_own_rename_hands_nothing_over(poll, phone, ann, dora, can_save, uses_page):
-    if uses_page:
-        save(phone, poll.path, name="Dora M.", sure="renamed")
-    else:
-        poll.call("PUT", "/people/Dora", {"name": "Dora M."}, dora)
-    save(open_browser(token=ann), f"{poll.path}?person=Dora M.", free=TEN)
-    confirmation = open_browser(token=ann).post(f"{poll.path}/people", {"renew": "Dora M."})
-
-    poll.call("POST", "/people/Dora M./key")
-
-    assert can_save(dora, "Dora M.")
-    assert "belongs to no account" not in read_text(confirmation)
-
-
-def test_her_rename_of_a_week_is_no_handover_once_it_has_hours(poll, dora, can_save):
-    poll.call("PUT", "/people/Dora", {"name": "Dora M."}, dora)
-    assert can_save(dora, "Dora M.")
-
-    poll.call("POST", "/people/Dora M./key")
-
-    assert can_save(dora, "Dora M.")
-
-
-@pytest.mark.parametrize("renamer", ["the organizer", "the organizer in her browser", "her key beside her login"])
-def test_later_rename_by_someone_else_is_a_step_of_a_handover(poll, phone, laptop, *, dora, can_save, renamer):
-    poll.call("PUT", "/people/Dora", {"name": "Dora M."}, dora)
-    browsers = {
-        "the organizer": open_browser(poll.key),
-        "the organizer in her browser": open_browser(poll.key, token=dora),
-        "her key beside her login": laptop,
-    }
-
-    save(browsers[renamer], f"{poll.path}?person=Dora M.", name="Eve", sure="renamed")
-    poll.call("POST", "/people/Eve/key")
-
-    assert not can_save(dora, "Eve")
-
-
-def test_organizer_hands_over_her_renamed_hours_that_have_a_key_of_their_own(poll, ann):
-    poll.call("PUT", "/people/Ann", {"email": ANN}, ann)
-    poll.call("PUT", "/people/Ann", {"name": "Eve", **HOURS}, ann)
-    assert poll.stored.get_participant("Eve").owner
-
-    poll.call("POST", "/people/Eve/key")
-
-    assert poll.stored.get_participant("Eve").owner is None

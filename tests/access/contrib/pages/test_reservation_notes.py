@@ -106,21 +106,21 @@ def test_poll_that_is_scheduled_over_a_booking_tells_her_on_each_device(poll, la
     assert list_marked_titles(phone) == ["Interview", "Lunch"]
 
 
-def test_two_polls_at_one_time_tell_her_until_she_declines_one(poll, create_poll, phone):
+def test_two_polls_at_one_time_tell_her_until_she_declines_one(poll, create_poll, dora, phone):
     other = create_poll(title="Review")
     other.schedule()
     poll.schedule()
     assert read_notes(phone, poll.path) == read_notes(phone, other.path) == [overlap()]
     assert list_marked_titles(phone) == ["Lunch", "Review"]
 
-    other.decline("Dora", LAPTOP)
+    other.decline("Dora", dora)
 
     assert read_notes(phone, poll.path) == read_notes(phone, other.path) == list_marked_titles(phone) == []
 
 
-def test_undoing_a_decline_tells_her_of_a_booking_made_meanwhile(poll, phone, book):
+def test_undoing_a_decline_tells_her_of_a_booking_made_meanwhile(poll, dora, phone, book):
     poll.schedule()
-    poll.decline("Dora", LAPTOP)
+    poll.decline("Dora", dora)
     book()
 
     page = press(phone, phone.get(poll.path), "I can come after all")
@@ -204,10 +204,10 @@ def test_year_of_dates_is_cut_short(poll, phone):
     assert read_notes(phone, poll.path) == [unreserved("7 Jan, 14 Jan, 21 Jan, 28 Jan and 48 more")]
 
 
-def test_declined_skipped_and_past_dates_are_left_out(poll, book, create_token, time_machine):
+def test_declined_skipped_and_past_dates_are_left_out(poll, laptop, book, create_token, time_machine):
     book(repeat="weekly", until="2030-01-28")
     poll.schedule(**at("09:00", "10:15"), repeat="weekly", until="2030-01-28", skipped=["2030-01-14"])
-    open_browser(LAPTOP).post(f"{poll.path}/absences", {"person": "Dora", "miss": "2030-01-21"})
+    laptop.post(f"{poll.path}/absences", {"person": "Dora", "miss": "2030-01-21"})
 
     time_machine.move_to("2030-01-08T00:00:00Z")
     phone = open_browser(token=create_token(DORA, days=60))
@@ -300,15 +300,6 @@ def test_second_response_of_hers_reserves_without_an_overlap(poll, root, laptop,
     for slot in (SLOT, at("11:00", "12:00")):
         poll.schedule(**slot)
         assert read_notes(laptop, poll.path) == read_notes(phone, poll.path) == list_marked_titles(phone) == []
-
-
-def test_tab_of_her_hours_tells_her_although_her_login_finds_another_response_first(poll, root, laptop, book):
-    poll.call("PUT", "/people/Abe", {"email": DORA}, root)
-    book()
-
-    poll.schedule()
-
-    assert read_notes(laptop, poll.path) == [overlap()]
 
 
 def test_owner_that_1_19_has_stored_is_told_that_nothing_is_reserved(poll, phone):

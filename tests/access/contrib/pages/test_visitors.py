@@ -158,7 +158,8 @@ def test_organizer_is_not_taken_for_someone_who_has_declined_with_their_key(
     poll: str, ann: str, api_request: APIRequest
 ) -> None:
     key = renew_organizer_key(poll)
-    participants.save_edited_response(poll, "Eve", ResponseInput(), Credentials(key))
+    holder = participants.Holder(key_digest=store.get(poll).event.key_digest)
+    participants.save_edited_response(poll, "Eve", ResponseInput(), Credentials(key), holder=holder)
     api_request("PUT", f"/events/{poll}/slot", ann, SLOT)
     declined = store.update(poll, lambda old: changes.withdraw(old, old.participants["eve"]))
     assert declined.event.has_organizer_key(declined.declined_participants["eve"])

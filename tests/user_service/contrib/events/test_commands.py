@@ -8,6 +8,7 @@ import pytest
 
 from tests.support.commands import call as call_command
 from tests.support.commands import get_audit_lines
+from tests.support.page_polls import open_browser
 from user_service.contrib.events import store
 from user_service.contrib.events.audit import identify_event_id
 
@@ -85,7 +86,7 @@ def test_unknown_event_is_an_error() -> None:
 
 
 def test_responses_saved_with_the_organizer_key_move_to_the_new_key(api_request: Any, lunch: Any, respond: Any) -> None:
-    assert api_request("PUT", f"{lunch.path}/people/Ann", {"intervals": []}, lunch.key).status_code == 201
+    open_browser(lunch.key).post(lunch.path.replace("events", "event"), {"name": "Ann", "timezone": "UTC"})
     bens_key = respond(lunch, "Ben")
 
     call_command("show_event", lunch.path.rpartition("/")[2], "--new-key")

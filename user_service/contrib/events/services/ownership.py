@@ -1,79 +1,55 @@
-"""Apply the rules in `models/ownership.py` to a request, and look up the users that they need."""
+"""Whose response it is. That is decided when it is made, and only the functions here change it. No name does."""
 
 from dataclasses import replace
 
 from django.conf import settings
 
-from user_service.contrib.events.identifiers import hash_key, normalize_name
-from user_service.contrib.events.models import Event, Owner, Participant
-from user_service.contrib.events.models.ownership import HoursEdit, decide_owner, is_user_name
+from user_service.access.models import Caller
+from user_service.contrib.events.identifiers import build_keyless_digest, generate_key, hash_key
+from user_service.contrib.events.models import Event, EventAggregate, Owner, Participant
 from user_service.contrib.events.permissions import Credentials
 from user_service.contrib.events.services.meetings import get_logged_in_user
-from user_service.exceptions import UnknownUser
+from user_service.models import User
 from user_service.store import users
 
 
-def get_next_owner(
-    event: Event, participant: Participant, name: str, credentials: Credentials, *, is_marked: bool
-) -> Owner | None:
-    """Return who owns the response once these credentials have saved it with hours, under `name`."""
-    if settings.IS_OPEN and participant.is_user:  # anyone can have chosen that week
+def get_user_without_response(aggregate: EventAggregate, caller: Caller | None) -> User | None:
+    """Return the logged-in user, unless they own a response. A page shows each person only one."""
+    user = get_logged_in_user(caller)
+    if user is None or any(other.is_owned_by(user.email, user.id) for other in aggregate.participants.values()):
         return None
-    login = get_logged_in_user(credentials.caller)
-    if login and not login.id:  # early releases stored users without an id
-        login = users.get_and_ensure_id(login.email)
-    edit = HoursEdit(
-        name=name,
-        login=login,
-        is_marked=is_marked,
-        has_key=credentials.matches_key(participant.key_digest),
-        is_organizers_own=credentials.is_organizer(event) and event.has_organizer_key(participant),
-        week_user_name=_get_user_name(participant.email),
-    )
-    return decide_owner(participant, edit)
+    return user
 
 
-def record_rename(participant: Participant, former_name: str, credentials: Credentials) -> Participant:
-    """Return a participant whom these credentials have just renamed, with what `is_handover` needs to know of that."""
-    is_owner = Credentials(caller=credentials.own_caller).is_participant(participant)
-    is_own_rename = is_owner and not credentials.matches_key(participant.key_digest)
-    digest = _hash_name(participant.name) if is_own_rename else ""
-    return replace(participant, former_name=former_name, own_rename_digest=digest)
+def give_to_user(event: Event, participant: Participant, user: User, credentials: Credentials) -> Participant:
+    """Make a response this user's, and end its key. The organizer's own response is known by the organizer's key."""
+    user_id = user.id or users.get_and_ensure_id(user.email).id  # early releases stored users without an id
+    is_organizer = credentials.is_organizer(event) or Credentials(caller=credentials.caller).is_organizer(event)
+    key_digest = event.key_digest if is_organizer else _build_unmatched_digest()
+    return replace(participant.with_owner(Owner(user_id, user.email)), key_digest=key_digest)
 
 
-def is_handover(event: Event, participant: Participant) -> bool:
-    """Return whether a new key for this response is meant for someone else than its owner."""
-    owner = participant.owner
-    if owner is None:
-        return False
-    is_organizers = owner.id == event.creator_id  # the organizer needs no key, so she cannot have lost one
-    if is_organizers and event.has_organizer_key(participant):
-        return True
-    if not is_organizers and participant.own_rename_digest == _hash_name(participant.name):
-        return False
-    return bool(participant.former_name) and not is_user_name(participant.name, _get_user_name(owner.email))
+def keep_user_of_week(event: Event, participant: Participant, credentials: Credentials) -> Participant:
+    """Prepare a week for the hours that replace it. Its key ends, unless the sender needs it to save them again."""
+    if settings.IS_OPEN:  # anyone can have chosen that week
+        return participant.with_owner(None)
+    participant = participant.with_owner(participant.owner)
+    if credentials.matches_key(participant.key_digest) or event.has_organizer_key(participant):
+        return participant
+    return replace(participant, key_digest=_build_unmatched_digest())
 
 
-def hand_over(participant: Participant) -> Participant:
-    """Return the participant without their owner, and without the owner's emails, whose links can decline.
+def give_to_key(participant: Participant, key: str) -> Participant:
+    """Give a response a new key. Hours become a guest's, but a week stays its user's.
 
-    A week stays its user's until hours replace it: the response would otherwise lose its availability.
+    The subscription ends, because the links in its emails can decline. The user of a week keeps that of their account.
     """
-    email = participant.owner_email
-    has_owners_address = email == participant.notification_email or hash_key(email) == participant.unsubscribed_digest
-    if email and has_owners_address and not participant.is_user:
-        participant = replace(
-            participant, notification_email="", language="", unsubscribed_digest="", unsubscribed_at=None
-        )
-    return participant.with_owner(None)
+    participant = replace(participant.with_owner(None), key_digest=hash_key(key))
+    if participant.is_user and participant.is_addressed_as(participant.email):
+        return participant
+    return replace(participant, notification_email="", language="", unsubscribed_digest="", unsubscribed_at=None)
 
 
-def _hash_name(name: str) -> str:
-    return hash_key(normalize_name(name))
-
-
-def _get_user_name(email: str) -> str:
-    try:
-        return users.get(email).name if email else ""
-    except UnknownUser:
-        return ""
+def _build_unmatched_digest() -> str:
+    """Return a digest that no key matches. It is unique, because an opt-in link finds its participant by it."""
+    return build_keyless_digest("owned", generate_key())

@@ -72,8 +72,9 @@ class ParticipantView(EventBaseView):
     def put(self, request: Request, event_id: str, name: str) -> Response:
         """Save the response of a participant.
 
-        A new name needs no key, and gets one. An existing name needs its key or the organizer's. To retry a request
-        safely, generate a key and send it from the start: 24 characters of 0-9 and a-z without i, l, o and u.
+        A new name gets a key of its own, also if the organizer adds it. An existing name needs its key or the
+        organizer's. To retry a request safely, generate a key and send it from the start: 24 characters of 0-9 and a-z
+        without i, l, o and u.
         """
         credentials = get_credentials(request)
 
@@ -128,7 +129,8 @@ class ParticipantKeyView(OrganizerView):
     def post(self, request: Request, event_id: str, name: str) -> Response:
         """Replace a participant's lost key.
 
-        Needs the organizer's key. The participant's old key stops working.
+        Needs the organizer's key. The participant's old key stops working, and their subscription ends. Hours that a
+        user has marked become a guest's.
         """
         name = validate_path_param("name", NameField(), name)
         key = renew_participant_key(event_id, name, get_credentials(request))

@@ -39,6 +39,7 @@ class ResponseForm(SerializerForm):
     - `free`: The selected cells.
     - `asked`: The hours of the event that the visitor has seen, in the time zone `asked_in`.
     - `sure`: The visitor has confirmed a new name.
+    - `claim`: The visitor gives a guest's response to their account.
     - `by_itself`: The request is an autosave.
     """
 

@@ -20,7 +20,6 @@ from user_service.contrib.events.models import Event, EventAggregate, Participan
 from user_service.contrib.events.permissions import Credentials
 from user_service.contrib.events.services.attendance import set_absence, undo_decline
 from user_service.contrib.events.services.events import update_event
-from user_service.contrib.events.services.ownership import is_handover
 from user_service.contrib.events.services.participants import (
     is_removal_a_decline,
     remove_participant,
@@ -28,6 +27,7 @@ from user_service.contrib.events.services.participants import (
 )
 from user_service.contrib.events.services.schedule import skip_date
 from user_service.contrib.events.upgrades.detached_dates import format_detached_warning
+from user_service.contrib.notifications.services import subscriptions
 from user_service.contrib.pages import authentication
 from user_service.contrib.pages.forms.schedule import parse_series_date
 from user_service.contrib.pages.grid import has_time_to_respond
@@ -83,7 +83,7 @@ class ManageParticipantsView(ConfirmView):
                 action="renew",
                 title=gettext("New link for %(name)s?") % {"name": name},
                 text=text % {"name": name},
-                warning=_format_handover_warning(event, participant),
+                warning=_format_new_link_warning(participant) if participant else "",
                 confirm_label=gettext("Make a new link"),
                 redirects=False,
             )
@@ -95,12 +95,20 @@ class ManageParticipantsView(ConfirmView):
         return render(self.request, "user_service/event_renewed_link.html", context)
 
 
-def _format_handover_warning(event: Event, participant: Participant | None) -> str:
-    if not (participant and is_handover(event, participant)):
-        return ""
+def _format_new_link_warning(participant: Participant) -> str:
+    """Return what else a new link ends. The text does not reveal whether the participant has subscribed."""
+    sentences = []
     if participant.is_user:
-        return gettext("This answer follows a user’s week. To hand it over to someone else, change its hours first.")
-    return gettext("The answer then belongs to no account: its owner loses it, and it no longer reserves their time.")
+        sentences.append(gettext("This answer follows a user’s week, and stays theirs."))
+    elif participant.owner:
+        sentences.append(
+            gettext("The answer then belongs to no account: its owner loses it, and it no longer reserves their time.")
+        )
+    if subscriptions.is_available() and participant.is_user:
+        sentences.append(gettext("Emails for this answer then go only to their account’s address."))
+    elif subscriptions.is_available():
+        sentences.append(gettext("Emails for this answer stop, and the links in earlier ones no longer work."))
+    return " ".join(sentences)
 
 
 def _build_removal_confirmation(
@@ -166,7 +174,10 @@ def _build_skip_confirmation(event: Event, day: date, tz: ZoneInfo) -> Confirmat
 
 
 class SwitchParticipantView(EventPageView):
-    """Change the active key: to that of a personal link (`key`), of an earlier visitor (`person`), or to a new one."""
+    """Change the active key: to that of a personal link (`key`), of an earlier visitor (`person`), or to a new one.
+
+    A new key is for the logged-in user if they have not responded, unless the visitor says that they are a `guest`.
+    """
 
     def post(self, request: HttpRequest, event_id: str) -> HttpResponse:
         aggregate = event_store.get(event_id)
@@ -183,7 +194,8 @@ class SwitchParticipantView(EventPageView):
                 key = keys_by_name[name]
             else:
                 key = generate_key()
-                if authentication.get_tab_name(aggregate, Credentials(caller=caller)) is not None:
+                has_own_tab = authentication.get_tab_name(aggregate, Credentials(caller=caller)) is not None
+                if has_own_tab or "guest" in request.POST:
                     url += "&new"  # otherwise the response would be that of the logged-in user
         response = HttpResponseRedirect(url)
         activate_key(request, response, aggregate.event, key, caller)
