@@ -16,7 +16,6 @@ from common.api.fields import TextField, format_help_text
 from common.api.serializers import IgnoredField, InvalidText, StrictSerializer
 
 AnyField = serializers.Field[Any, Any, Any, Any]
-Warn = Callable[[str], None]
 
 _TEXT_FIELDS = (serializers.CharField, serializers.ChoiceField)
 # A quoted email, or text without spaces and without outer commas.
@@ -29,15 +28,15 @@ class TextFormat:
     """How a form shows a structured value as text. A field declares it as `style={"text_format": ...}`.
 
     Attributes:
-        parse: Returns the JSON value of a text, a `WholeBody`, or `empty` to omit the field. It reports each guess to
-            its second argument, and raises ValueError with a message for the user.
+        parse: Returns the JSON value of a text, a `WholeBody`, or `empty` to omit the field. It raises ValueError
+            with a message for the user.
         format: Returns the text of a JSON value.
         other_fields: The fields without a control that the text can set too, as a `WholeBody`.
     """
 
     label: str
     help_text: str
-    parse: Callable[[str, Warn], Any]
+    parse: Callable[[str], Any]
     format: Callable[[Any], str]
     other_fields: tuple[str, ...] = ()
 
@@ -89,14 +88,12 @@ class FormBody(dict[str, Any]):
 
     Attributes:
         texts: The submitted text of each field.
-        warnings: The guesses that were needed to parse the texts.
         whole_body_field: The field whose text was a `WholeBody`, if any. Its control shows all errors.
     """
 
     def __init__(self) -> None:
         super().__init__()
         self.texts: dict[str, str] = {}
-        self.warnings: list[str] = []
         self.whole_body_field: str | None = None
 
     @property
@@ -145,7 +142,7 @@ def parse_form(form_data: QueryDict, serializer_class: type[StrictSerializer]) -
         value: Any = body.texts[name]
         if text_format := _get_text_format(form_field):
             try:
-                value = text_format.parse(value, body.warnings.append)
+                value = text_format.parse(value)
             except ValueError as exc:
                 value = InvalidText(value, str(exc))
         elif form_field is not None and _get_widget(form_field):

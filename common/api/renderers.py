@@ -137,7 +137,6 @@ class BrowsableAPIRenderer(renderers.BrowsableAPIRenderer):
         if get_body_length(request) > MAX_ECHOED_BYTES:
             context["warnings"] = [f"The forms do not show what you sent, because it exceeds {MAX_ECHOED_BYTES} bytes."]
         elif isinstance(body := get_body(request, view), FormBody):
-            context["warnings"] = [] if is_problem_document(data) else body.warnings
             context["text_errors"] = body.errors
         if not context.get("text_errors"):
             context["curl"] = build_curl_command(request, view, response.status_code)

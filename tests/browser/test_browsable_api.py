@@ -7,6 +7,7 @@ import pytest
 import requests
 from playwright.sync_api import expect
 
+from common.api.limits import MAX_ECHOED_BYTES
 from tests.support.accessibility import assert_accessible
 from tests.support.browser import OpenPage
 from tests.support.servers import System
@@ -53,7 +54,8 @@ def test_error_is_shown_at_its_field_and_input_is_kept(users: str, open_page: Op
 def test_errors_and_warnings_have_their_own_colors(system: System, ann: str, open_page: OpenPage, scheme: str) -> None:
     page = open_page(f"{system.users}{ann}/availability")
     colors = set()
-    for text, label in (("Funday" * 20 + " 9-17", "Error:"), ("Mon 9-17; Mon 10-12", "Warning:")):
+    too_long_to_show_again = "[" + " " * MAX_ECHOED_BYTES + "]"
+    for text, label in (("Funday" * 20 + " 9-17", "Error:"), (too_long_to_show_again, "Warning:")):
         page.get_by_label("Availability").fill(text)
         page.get_by_role("button", name="PUT").click()
         expect(page.get_by_role("alert")).to_contain_text(label)

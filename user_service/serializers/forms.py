@@ -9,7 +9,7 @@ from typing import Any
 from rest_framework.exceptions import ParseError
 from rest_framework.fields import empty
 
-from common.api.forms import TextFormat, Warn, WholeBody
+from common.api.forms import TextFormat, WholeBody
 from common.api.parsers import JSONParser
 from common.domain.week import DAYS
 from user_service.timeparse import parse_ranges, parse_times
@@ -25,19 +25,19 @@ _WEEK_HELP = (
 Intervals = list[dict[str, str]]
 
 
-def _parse(parse: Callable[..., Intervals], example: str, text: str, warn: Warn) -> Intervals:
+def _parse(parse: Callable[[str], Intervals], example: str, text: str) -> Intervals:
     if len(text) > MAX_TEXT_LENGTH:
         raise ValueError(f"Enter a text of at most {MAX_TEXT_LENGTH} characters.")
     try:
-        return parse(text, warn=warn)
+        return parse(text)
     except ValueError as exc:
         raise ValueError(f"{exc} Use a format such as: {example}") from None
 
 
-def _parse_week(text: str, warn: Warn) -> WholeBody:
+def _parse_week(text: str) -> WholeBody:
     """Parse days and times, or JSON: a body for `AvailabilityInputSerializer`, or only its intervals or its grid."""
     if not text.lstrip().startswith(("[", "{")):
-        return WholeBody(intervals=_parse(parse_ranges, _WEEK_EXAMPLE, text, warn))
+        return WholeBody(intervals=_parse(parse_ranges, _WEEK_EXAMPLE, text))
     try:
         data = JSONParser().parse(BytesIO(text.encode()))
     except ParseError as exc:
@@ -48,9 +48,9 @@ def _parse_week(text: str, warn: Warn) -> WholeBody:
     return WholeBody(grid=data) if is_grid else WholeBody(intervals=data)
 
 
-def _parse_availability(text: str, warn: Warn) -> Any:
+def _parse_availability(text: str) -> Any:
     """Omit the availability of a new user if the text is empty, so that it counts as never entered."""
-    return dict(_parse_week(text, warn)) if text.strip() else empty
+    return dict(_parse_week(text)) if text.strip() else empty
 
 
 def _format_day(intervals: Iterable[Mapping[str, str]]) -> str:

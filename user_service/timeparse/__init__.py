@@ -6,15 +6,14 @@ A text goes through these modules:
 2. `daygroups` decides which days share their times, and which are days off.
 3. `intervals` combines the hours of each day.
 
+Nothing is guessed: a text with two plausible readings is an error that says how to write it.
 The grammar is closed: every further spelling would make these rules harder to change, and could alter how a released
 text is read.
 """
 
-from collections.abc import Callable
-
 from user_service.timeparse.daygroups import Group, build_groups
 from user_service.timeparse.intervals import build_intervals
-from user_service.timeparse.parts import find_ignored_words, parse_entries, parse_parts
+from user_service.timeparse.parts import parse_entries, parse_parts
 from user_service.timeparse.ranges import MIDNIGHT, AmbiguousRangeError, build_syntax_error, normalize_time
 
 __all__ = ["MIDNIGHT", "AmbiguousRangeError", "normalize_time", "parse_ranges", "parse_times"]
@@ -22,25 +21,18 @@ __all__ = ["MIDNIGHT", "AmbiguousRangeError", "normalize_time", "parse_ranges", 
 _NO_DAY = ""  # the `day` of a range in a text without days
 
 
-def parse_ranges(text: str, warn: Callable[[str], None] | None = None) -> list[dict[str, str]]:
+def parse_ranges(text: str) -> list[dict[str, str]]:
     """Parse a text such as `Mon-Fri 9-12, 13:00-17:00; sat 9am-12pm` into input for `IntervalSerializer`.
 
-    The serializer checks that the times are quarters of an hour. `warn` receives a message for each guess, such as a
-    blank day, an early shift like `4-12`, or overlapping hours of a day.
+    The serializer checks that the times are quarters of an hour.
 
     Raises:
         ValueError: With a message for the user.
     """
-    entries = parse_entries(text)
-    groups, warnings = build_groups(entries)
-    intervals = build_intervals(groups, warn)
-    if warn:
-        for warning in (*warnings, *find_ignored_words(text, entries)):
-            warn(warning)
-    return intervals
+    return build_intervals(build_groups(parse_entries(text)))
 
 
-def parse_times(text: str, warn: Callable[[str], None] | None = None) -> list[dict[str, str]]:
+def parse_times(text: str) -> list[dict[str, str]]:
     """Like `parse_ranges`, for a text without days, such as `9-12 and 2pm to 3:30pm`."""
     ranges = []
     for part in parse_parts(text):
@@ -49,5 +41,5 @@ def parse_times(text: str, warn: Callable[[str], None] | None = None) -> list[di
         if part.range is None:
             raise build_syntax_error(part.text)
         ranges.append(part.range)
-    intervals = build_intervals([Group([_NO_DAY], ranges)], warn)
+    intervals = build_intervals([Group(text, [_NO_DAY], ranges)])
     return [{"start": interval["start"], "end": interval["end"]} for interval in intervals]

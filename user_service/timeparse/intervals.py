@@ -1,73 +1,75 @@
 """Combine the hours of each day, which several groups of a typed week may name."""
 
-from collections.abc import Callable, Iterator, Mapping, Sequence
-from functools import reduce
-from operator import or_
+from collections import defaultdict
+from collections.abc import Sequence
+from typing import NamedTuple
 
 from user_service.timeparse.daygroups import Group
-from user_service.timeparse.ranges import EARLIEST_USUAL_START, Range, check_half_of_day, format_guess
+from user_service.timeparse.ranges import (
+    Range,
+    build_half_of_day_error,
+    may_mean_later,
+    validate_half_of_day,
+)
 
 
-def build_intervals(groups: Sequence[Group], warn: Callable[[str], None] | None) -> list[dict[str, str]]:
+class _Hours(NamedTuple):
+    """A range of one day, or None for a day off, and the group that gives it."""
+
+    range: Range | None
+    group: Group
+
+    def overlaps(self, other: "_Hours") -> bool:
+        """A day off overlaps all hours."""
+        if self.range and other.range:
+            return self.range.start < other.range.end and other.range.start < self.range.end
+        return True
+
+    @property
+    def times(self) -> tuple[str, str] | None:
+        return (self.range.start, self.range.end) if self.range else None
+
+
+def build_intervals(groups: Sequence[Group]) -> list[dict[str, str]]:
+    """Raise ValueError if hours contradict each other, or if their half of the day is in doubt."""
+    validate_half_of_day([group.ranges for group in groups])
+    uses_24_hour_clock = any(time_range.has_24_hour_time for group in groups for time_range in group.ranges)
+    hours_by_day: dict[str, list[_Hours]] = defaultdict(list)
     for group in groups:
-        check_half_of_day(group.ranges)
-    first_groups = _find_first_groups(groups, warn)
-    if warn:
-        for time_range in (time_range for group in groups for time_range in group.ranges if time_range.warning):
-            warn(time_range.warning)
-        for guess in _find_possible_afternoons(groups, first_groups):
-            warn(format_guess(guess.text, guess.start, guess.end))
+        for day in group.days:
+            hours_by_day[day] = _add_group(hours_by_day[day], group, uses_24_hour_clock=uses_24_hour_clock)
     return [
-        {"day": day, "start": time_range.start, "end": time_range.end}
-        for index, group in enumerate(groups)
-        for time_range in group.ranges
-        for day in group.days
-        if index >= first_groups.get(day, 0)
+        {"day": day, "start": hours.range.start, "end": hours.range.end}
+        for day, day_hours in hours_by_day.items()
+        for hours in day_hours
+        if hours.range
     ]
 
 
-def _find_first_groups(groups: Sequence[Group], warn: Callable[[str], None] | None) -> dict[str, int]:
-    """Return the index of the first group that counts, for each day whose earlier hours are replaced.
+def _add_group(day_hours: list[_Hours], group: Group, *, uses_24_hour_clock: bool) -> list[_Hours]:
+    """Return the hours of a day with those of another group.
 
-    A range inside the earlier hours of its day would add nothing. So its group is an exception, as Friday is in
-    `Mon-Fri 9-17; Fri 9-13`.
+    A group for fewer days is an exception, as Friday is in `Mon-Fri 9-17; Fri 8-13`. Days off may also come first.
     """
-    first_groups: dict[str, int] = {}
-    minutes_by_day: dict[str, int] = {}
-    for index, group in enumerate(groups):
-        masks = [time_range.minutes for time_range in group.ranges]
-        minutes = reduce(or_, masks, 0)
-        replaced_days, overlapping_days = [], []
-        for day in group.days:
-            earlier = minutes_by_day.get(day, 0)
-            if any(mask & earlier == mask for mask in masks):
-                first_groups[day], minutes_by_day[day] = index, minutes
-                if earlier & ~minutes:
-                    replaced_days.append(day.title())
-            else:
-                minutes_by_day[day] = earlier | minutes
-                if earlier & minutes:
-                    overlapping_days.append(day.title())
-        text = ", ".join(time_range.text for time_range in group.ranges)
-        if warn and replaced_days:
-            warn(f"{text!r} replaces the earlier hours of {', '.join(replaced_days)}.")
-        if warn and overlapping_days:
-            warn(f"{text!r} overlaps the earlier hours of {', '.join(overlapping_days)}, and is added to them.")
-    return first_groups
+    if group.ranges and any(not old.range and _is_exception(old.group, group) for old in day_hours):
+        return day_hours
+    new_hours = [_Hours(time_range, group) for time_range in group.ranges] or [_Hours(None, group)]
+    if any(_is_exception(group, old.group) and old.overlaps(new) for old in day_hours for new in new_hours):
+        day_hours = [old for old in day_hours if not _is_exception(group, old.group)]
+    for new in new_hours:
+        if any(old.times == new.times for old in day_hours):
+            continue
+        earlier_ranges = [old.range for old in day_hours if old.range]
+        if new.range and may_mean_later(new.range, earlier_ranges, uses_24_hour_clock=uses_24_hour_clock):
+            raise build_half_of_day_error(new.range)
+        if old := next(filter(new.overlaps, day_hours), None):
+            new_text, old_text = ((hours.range or hours.group).text for hours in (new, old))
+            raise ValueError(f"{new_text!r} overlaps {old_text!r}. Keep one of them, or write them as one range.")
+        day_hours.append(new)
+    return day_hours
 
 
-def _find_possible_afternoons(groups: Sequence[Group], first_groups: Mapping[str, int]) -> Iterator[Range]:
-    """Yield the early shifts, and the mornings that follow later hours of their day or are in a 12-hour text."""
-    uses_12_hour_clock = any(time_range.needs_12_hour_clock for group in groups for time_range in group.ranges)
-    latest_starts: dict[str, str] = {}
-    for index, group in enumerate(groups):
-        days = [day for day in group.days if index >= first_groups.get(day, 0)]
-        has_24_hour_time = any(time_range.has_24_hour_time for time_range in group.ranges)
-        for time_range in group.ranges:
-            start = time_range.start
-            is_early_shift = start < EARLIEST_USUAL_START and not time_range.is_explicit and not has_24_hour_time
-            steps_back = any(start < latest_starts.get(day, start) for day in days)
-            is_doubtful = steps_back or (uses_12_hour_clock and not has_24_hour_time)
-            if is_early_shift or (is_doubtful and time_range.could_be_afternoon):
-                yield time_range
-            latest_starts.update({day: max(start, latest_starts.get(day, start)) for day in days})
+def _is_exception(group: Group, usual: Group) -> bool:
+    # Whoever writes "Sun-Thu 9-17; weekends off" has another weekend.
+    is_other_weekend = not group.ranges and "weekend" in group.text.lower() and "saturday" not in usual.days
+    return len(group.days) < len(usual.days) and not is_other_weekend

@@ -1,7 +1,7 @@
 """Split a typed text into parts, each with days, times or both."""
 
 import re
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator
 from itertools import pairwise
 from typing import NamedTuple
 
@@ -30,7 +30,7 @@ _HYPHEN_LIST = re.compile(rf"(?:^|(?:[\d:]|[ap]m) *\n\s*){_HYPHEN_PATTERN} *[a-z
 _WRAPPED_DAYS = re.compile(
     rf"{_DAY_PATTERN} *{_HYPHEN_PATTERN}\n{_DAY_PATTERN}(?![. ]*{_HYPHEN_PATTERN})", re.IGNORECASE
 )
-_SEPARATOR = re.compile(r"([,;&\n]|/(?= *[a-z]{2})|\b(?:and|und|et|y|from|von|de)\b)", re.IGNORECASE)
+_SEPARATOR = re.compile(r"([,;&\n]|/(?= *(?:[a-z]{2}|[mwf]\b))|\b(?:and|und|et|y|from|von|de)\b)", re.IGNORECASE)
 _UNICODE_SPACE = re.compile(r"[^\S\n]+")  # includes the no-break spaces that browsers and spreadsheets put before "AM"
 _EVERY_DAY = re.compile(r"\bevery ?day\b", re.IGNORECASE)
 _DAY_SETS = {"daily": DAYS, "weekday": DAYS[:5], "weekend": DAYS[5:]}
@@ -71,12 +71,16 @@ Entry = list[Part]  # consecutive days, and the times that follow them, if any
 
 
 def parse_entries(text: str) -> list[Entry]:
+    """Split a week into its entries. One without times ends with a colon or a dash, as in "Tue: -", and is off."""
+    _validate_line_numbers(text)
     entries: list[Entry] = []
     previous = None
     for part in parse_parts(text):
-        if previous and (days := _find_wrapped_days(previous, part, is_first=len(entries) == 1)):
-            entries[-1][-1] = previous._replace(days=days)
-        elif part.days:
+        if part.days and _TO_AFTER_DAYS.match(part.text):  # Danish and Norwegian abbreviate Thursday to "To"
+            raise ValueError(f"{part.text!r} has no day after 'to'. For Thursday, write Thu.")
+        if previous and _may_be_wrapped(previous, part, is_first=len(entries) == 1):
+            raise ValueError(f"{previous.text!r} has no times. Write 'off' after it, or a range of days on one line.")
+        if part.days:
             if previous is None or previous.has_times or previous.is_label:  # otherwise a list of days continues
                 entries.append([])
         elif previous is None or previous.is_off or (part.is_off and previous.range):
@@ -84,32 +88,28 @@ def parse_entries(text: str) -> list[Entry]:
         entries[-1].append(part)
         previous = part
     if previous and not previous.has_times:
-        stands_alone = previous.is_label or entries[-1][0].starts_sentence  # unlike in "Mon 9-17 and Tue"
-        if not stands_alone or not any(entry[-1].has_times for entry in entries):
-            raise ValueError(f"{previous.text!r} has no times.")
+        is_day_off = previous.is_label and any(entry[-1].has_times for entry in entries)
+        if not is_day_off:
+            raise ValueError(f"{previous.text!r} has no times. Write its times or 'off' after it.")
     return entries
 
 
-def _find_wrapped_days(previous: Part, part: Part, *, is_first: bool) -> list[str]:
-    """Return the days of "Mon -" above "Fri 9-17". Above Tuesday, or alone on a later line, it is a blank day."""
+def _may_be_wrapped(previous: Part, part: Part, *, is_first: bool) -> bool:
+    """Detect "Mon -" above "Fri 9-17". Above Tuesday, or alone on a later line, it is a day off."""
     is_range = len(previous.days) == len(part.days) == 1 and _WRAPPED_DAYS.match(f"{previous.text}\n{part.text}")
     if not is_range or not part.starts_line or part.is_off or (previous.starts_line and not is_first):
-        return []
-    days = _expand_days(previous.days[0], part.days[0])
-    return days if len(days) > 2 else []
+        return False
+    return (DAYS.index(part.days[0]) - DAYS.index(previous.days[0])) % len(DAYS) > 1
 
 
-def find_ignored_words(text: str, entries: Sequence[Entry]) -> Iterator[str]:
-    """Yield a warning for each word that is read as punctuation, but may have been meant to select days."""
-    for part in (part for entry in entries for part in entry):
-        if part.days and _TO_AFTER_DAYS.match(part.text):  # Danish and Norwegian abbreviate Thursday to "To"
-            yield f"{part.text!r} has no day after 'to'. For Thursday, write Thu."
+def _validate_line_numbers(text: str) -> None:
+    """Reject a number that is not that of a list item: "1. Sa" is the first Saturday of a month."""
     line_numbers = _LINE_NUMBER.findall(text)
     steps = {int(number) - int(previous) for (previous, _), (number, _) in pairwise(line_numbers)}
     is_list = bool(steps) and steps <= {0, 1}
     for number, mark in line_numbers:
-        if mark == "." and not is_list:  # "1. Sa" is the first Saturday of a month
-            yield f"The number {number} is ignored, so its line applies to every week. For single dates, use overrides."
+        if mark == "." and not is_list:
+            raise ValueError(f"A line applies to every week, so remove the {number}. For dates, use overrides.")
 
 
 def parse_parts(text: str) -> Iterator[Part]:
@@ -145,12 +145,14 @@ def _expand_days(first: str, last: str | None) -> list[str]:
         return list(days)
     start = _parse_day(first)
     length = (_parse_day(last or first) - start) % len(DAYS) + 1
+    if last and length == 1:
+        raise ValueError(f"'{first}-{last}' could be one day or all seven. Write one day, or Mon-Sun.")
     return [DAYS[(start + offset) % len(DAYS)] for offset in range(length)]
 
 
 def _parse_day(word: str) -> int:
-    """Return the index of a weekday. It can be plural, or abbreviated to two letters or more."""
+    """Return the index of a weekday. It can be plural, or any abbreviation that fits only one day."""
     matches = [index for index, day in enumerate(DAYS) if day.startswith(word.lower().removesuffix("s"))]
-    if len(word) < 2 or len(matches) != 1:
+    if len(matches) != 1:
         raise ValueError(f"{word!r} is no day.")
     return matches[0]

@@ -12,10 +12,12 @@ MIDNIGHT = week.format_time(week.QUARTERS_PER_DAY)  # 24:00
 # Three groups: the hour, the minute, and the "a" or "p" of am and pm.
 TIME_PATTERN = r"(\d{1,2})(?:(?:[:.]|\s*(?:h|uhr)\s*)(\d\d)(?::00)?)?(?:\s*(?:h|uhr)\b)?\s*(?:([ap])\.?m\.?)?"
 _TIME = re.compile(TIME_PATTERN, re.ASCII | re.IGNORECASE)
-# Without am or pm, a range that starts before the first of these times and ends before the second, such as 1-5 or 5-9,
-# probably means the afternoon. One that ends later, such as 4-12, is probably an early shift.
-EARLIEST_USUAL_START = "06:00"
-_EARLIEST_SHIFT_END = "10:00"
+_END_OF_DAY = ("00:00", "23:59")
+# Without am or pm, a range that starts before 6 may mean the afternoon. So may a short one before 8, such as 6-9.
+_EARLIEST_USUAL_START = "06:00"
+_EARLIEST_CLEAR_START = "08:00"
+_LATEST_UNCLEAR_END = "10:00"
+_LATE_EVENING = "21:00"
 _NOON = "12:00"
 
 
@@ -30,11 +32,9 @@ class Range(NamedTuple):
         text: The range as it was typed.
         start: The start, as HH:MM.
         end: The end, as HH:MM.
-        is_explicit: Whether the half of the day is clear, from am or pm, a leading zero, or an end from 13:00 on.
+        is_explicit: Whether it has am or pm, a leading zero, or an hour above 12.
         has_24_hour_time: Whether the end was typed as 13:00 or later, or as midnight on a 24-hour clock.
         needs_12_hour_clock: Whether only one time has am or pm, or the range is not valid as written.
-        has_equal_times: Whether it was typed as 00:00-00:00, which some products write for a day off.
-        warning: A message for the user if the half of the day is a guess, or else "".
     """
 
     text: str
@@ -43,18 +43,11 @@ class Range(NamedTuple):
     is_explicit: bool
     has_24_hour_time: bool
     needs_12_hour_clock: bool
-    has_equal_times: bool
-    warning: str
 
     @property
     def could_be_afternoon(self) -> bool:
         """Whether the same text also fits a range that is twelve hours later."""
         return not self.is_explicit and self.end <= _NOON
-
-    @property
-    def minutes(self) -> int:
-        """A bitmask with one bit for each minute of the day."""
-        return (1 << _to_minutes(self.end)) - (1 << _to_minutes(self.start))
 
 
 class _Time(NamedTuple):
@@ -119,20 +112,19 @@ def parse_range(text: str, groups: Sequence[str]) -> Range:
     has_meridiem = bool(start.meridiem or end.meridiem)
     is_as_written = span == _build_span(start, end)
     has_24_hour_time = not has_meridiem and is_as_written and span.end >= "13:00"
-    warning = ""
-    if not has_meridiem and not is_as_written:
-        warning = format_guess(text, span.start, span.end)
-    elif _could_mean_noon(start, end):
-        warning = f"{text!r} is read as {span.start}-{span.end}. For noon, write 12pm."
+    if is_as_written and start.format() == end.format():  # some products write 00:00-00:00 for a day off
+        raise AmbiguousRangeError(f"{text!r} could be the whole day or none of it. Write 00:00-24:00, or 'off'.")
+    if _could_mean_noon(start, end) and span != ("00:00", MIDNIGHT):
+        raise AmbiguousRangeError(
+            f"{text!r} could mean noon or midnight. For noon, write 12pm. For midnight, write {span.start}-{span.end}."
+        )
     return Range(
         text,
         span.start,
         span.end,
-        is_explicit=has_meridiem or start.hour.startswith("0") or span.end >= "13:00",
+        is_explicit=has_meridiem or start.hour.startswith("0") or has_24_hour_time,
         has_24_hour_time=has_24_hour_time,
         needs_12_hour_clock=has_one_meridiem or not is_as_written,
-        has_equal_times=is_as_written and start.format() == end.format(),
-        warning=warning,
     )
 
 
@@ -140,7 +132,7 @@ def _find_span(start: _Time, end: _Time) -> _Span | None:
     """Return the range as it is written, or else on the 12-hour clock, or None if it does not fit into one day.
 
     On the 12-hour clock, a time without am or pm takes the half of the day that gives the shortest range. A starting
-    12 is noon. The only other ties, such as `1-5`, are valid as written: see `check_half_of_day`.
+    12 is noon. The only other ties, such as `1-5`, are valid as written: see `validate_half_of_day`.
     """
     if bool(start.meridiem) == bool(end.meridiem) and (span := _build_span(start, end)):
         return span
@@ -155,8 +147,8 @@ def _find_span(start: _Time, end: _Time) -> _Span | None:
 
 
 def _build_span(start: _Time, end: _Time) -> _Span | None:
-    """Return None unless the end follows the start. An end at midnight is the end of the day."""
-    span = _Span(start.format(), end.format().replace("00:00", MIDNIGHT))
+    """Return None unless the end follows the start. An end at midnight or at 23:59 is the end of the day."""
+    span = _Span(start.format(), MIDNIGHT if end.format() in _END_OF_DAY else end.format())
     return span if span.start < span.end else None
 
 
@@ -166,28 +158,42 @@ def _could_mean_noon(start: _Time, end: _Time) -> bool:
     return (start.is_12am or end.is_12am) and _find_span(*times) is not None
 
 
-def check_half_of_day(ranges: Sequence[Range]) -> None:
-    """Reject a range that probably means the afternoon, such as `1-5`, or `7-9` after `9-12`.
+def validate_half_of_day(groups: Sequence[Sequence[Range]]) -> None:
+    """Reject a range that may mean later hours than it says. Each group has the ranges of the same days, as typed."""
+    all_ranges = [time_range for ranges in groups for time_range in ranges]
+    uses_24_hour_clock = any(time_range.has_24_hour_time for time_range in all_ranges)
+    ends_on_12_hour_clock = [time_range.end for time_range in all_ranges if time_range.needs_12_hour_clock]
+    for ranges in groups:
+        if not ranges or any(time_range.has_24_hour_time for time_range in ranges):
+            continue
+        for time_range in ranges:
+            is_at_night = time_range.start < _EARLIEST_USUAL_START
+            is_early = time_range.start < _EARLIEST_CLEAR_START and time_range.end <= _LATEST_UNCLEAR_END
+            if not time_range.is_explicit and (is_at_night or (is_early and not uses_24_hour_clock)):
+                raise build_half_of_day_error(time_range)
+        # Beside 9-7, a day with 9-10 may end at 10pm. One with 9-12 ends at noon, unless other days end late too.
+        last = ranges[-1]
+        may_end_late = any(last.end < _NOON or end >= _LATE_EVENING for end in ends_on_12_hour_clock)
+        if last.could_be_afternoon and may_end_late:
+            raise build_half_of_day_error(last)
 
-    `ranges` are those of the same days, as typed. If one of them has an hour above 12, all use a 24-hour clock.
-    """
-    if any(time_range.has_24_hour_time for time_range in ranges):
-        return
-    latest_start = "00:00"
-    for time_range in ranges:
-        is_at_night = time_range.start < EARLIEST_USUAL_START and time_range.end < _EARLIEST_SHIFT_END
-        # Ranges are usually typed in chronological order, so a step back in time also suggests the afternoon.
-        if time_range.could_be_afternoon and (is_at_night or time_range.start < latest_start):
-            raise AmbiguousRangeError(
-                f"{time_range.text!r} could be before or after noon. "
-                "Write 13:00-17:00 or 1pm-5pm for the afternoon, and 01:00-05:00 for the night."
-            )
-        latest_start = max(latest_start, time_range.start)
+
+def may_mean_later(time_range: Range, earlier_ranges: Sequence[Range], *, uses_24_hour_clock: bool) -> bool:
+    """Detect `2-6` after `9-13`. The ranges of a day are usually typed in order, so a step back suggests pm."""
+    is_usual_morning = uses_24_hour_clock and time_range.start >= _EARLIEST_CLEAR_START
+    steps_back = any(time_range.start < earlier.start for earlier in earlier_ranges)
+    return steps_back and time_range.could_be_afternoon and not is_usual_morning
 
 
-def format_guess(text: str, start: str, end: str) -> str:
-    """Return the warning for a range whose half of the day is a guess."""
-    return f"{text!r} is read as {start}-{end}. If that is wrong, add am or pm to both times."
+def build_half_of_day_error(time_range: Range) -> AmbiguousRangeError:
+    as_written = f"{time_range.start}-{time_range.end}"
+    later = "-".join(f"{int(time[:2]) % 12 + 12}{time[2:]}" for time in (time_range.start, time_range.end))
+    if time_range.end >= _NOON:
+        later = f"{later[:5]}-{MIDNIGHT}"
+    return AmbiguousRangeError(
+        f"{time_range.text!r} could be before or after noon. "
+        f"Write {later} or {as_written}, or add am or pm to both times."
+    )
 
 
 def build_syntax_error(part: str) -> ValueError:

@@ -8,11 +8,11 @@ from django.http import QueryDict
 from rest_framework.fields import empty
 
 from common.api.fields import BooleanField, EmailListField, IntegerField, ListField, TextField
-from common.api.forms import FormBody, TextFormat, Warn, build_edit_form, build_submitted_form, parse_form
+from common.api.forms import FormBody, TextFormat, build_edit_form, build_submitted_form, parse_form
 from common.api.serializers import StrictSerializer
 
 
-def parse_numbers(text: str, warn: Warn) -> Any:
+def parse_numbers(text: str) -> Any:
     return empty if text == "omit" else [int(word) for word in text.split()]
 
 

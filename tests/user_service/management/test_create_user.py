@@ -35,14 +35,10 @@ def test_defaults_and_json_are_those_of_the_endpoint(client: APIClient) -> None:
     assert not users.get(BOB).has_week
 
 
-@pytest.mark.parametrize(
-    ("text", "warning"), [("Mon 5-10", "is read as 05:00-10:00"), ("Mon: 9-17; Tue: ; Wed: 10-14", "day off: Tuesday")]
-)
-def test_guess_is_reported_on_standard_error(text: str, warning: str) -> None:
-    created = call("create_user", BOB, "Bob", "--availability", text)
+def test_clear_week_on_the_12_hour_clock_gets_no_warning() -> None:
+    created = call("create_user", BOB, "Bob", "--availability", "M-F 9-5; Sat 9-12")
 
-    assert (created.code, created.out) == (0, f"created {BOB}\n")
-    assert warning in created.err
+    assert (created.code, created.out, created.err) == (0, f"created {BOB}\n", "")
 
 
 @pytest.mark.parametrize(
@@ -53,6 +49,7 @@ def test_guess_is_reported_on_standard_error(text: str, warning: str) -> None:
         ([BOB, "Bob", "--timezone", "Berlin"], "Europe/Berlin"),
         ([BOB, "Bob", "--timezone", ""], "timezone: "),
         ([BOB, "Bob", "--availability", "always"], "Use a format such as: Mon-Fri 9-17"),
+        ([BOB, "Bob", "--availability", "Mon-Fri 6-9"], "could be before or after noon"),
         ([BOB, "Bob", "--availability", "Mon 9:10-17"], "quarter"),
         ([BOB, "Bob", "--availability", "[[0"], "availability: Invalid JSON"),
         (["ann@example.org", "Other"], "There is already a user with the email ann@example.org."),

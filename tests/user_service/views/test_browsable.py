@@ -131,7 +131,7 @@ def test_form_accepts_the_response_to_get(client: APIClient) -> None:
         ("Mon-Fri 22-6", "ends before it starts"),
         ("Mon-Fri 9:10-17", "quarter"),
         ("<b>always</b>", "Use a format such as: Mon-Fri 9-17"),
-        ("Mon-Sun " + "9-10," * 200, "1000"),
+        ("Mon-Sun " + ",".join(f"{h}:{m}-{h}:{m + 1}" for h in range(13, 17) for m in range(10, 59)), "1000"),
         ("x" * 5001, "at most 5000 characters"),
         ("[[0, 1", "Invalid JSON"),
         (json.dumps(GRID[:6]), "7 rows"),
@@ -198,15 +198,17 @@ def test_page_is_not_served_from_the_cache_of_the_browser(client: APIClient) -> 
     assert client.get(ANN_SHARING, headers=headers).status_code == 200
 
 
-def test_form_shows_how_the_availability_was_read(client: APIClient) -> None:
-    text = "Mon-Fri 5-10; Fri 6-8"
+@pytest.mark.parametrize(
+    ("text", "message"),
+    [("Mon-Fri 6-9", "Write 18:00-21:00 or 06:00-09:00"), ("Mon 9-17\r\nTue\r\nWed 10-14", "which times 'Tue' has")],
+)
+def test_form_rejects_a_week_with_two_readings(client: APIClient, text: str, message: str) -> None:
+    before = client.get(ANN_WEEK).json()
 
     for page in (submit(client.put, ANN_WEEK, intervals=text), submit(client.post, "/users", **EVE, availability=text)):
-        assert page.status_code in (200, 201)
-        assert html.escape("'Mon-Fri 5-10' is read as 05:00-10:00. If that is wrong, add am or pm") in page.text
-        assert html.escape("'Fri 6-8' replaces the earlier hours of Friday.") in page.text
-    assert client.get(ANN_WEEK).json()["intervals"][-1] == {"day": "friday", "start": "06:00", "end": "08:00"}
-    assert "Warning:" not in submit(client.put, ANN_WEEK, intervals="Mon-Fri 9-17").text
+        assert page.status_code == 400
+        assert html.escape(message) in page.text
+    assert client.get(ANN_WEEK).json() == before
 
 
 @pytest.mark.parametrize("availability", ["Mon-Fri 9-17", {"intervals": "Mon-Fri 9-17"}])
@@ -240,7 +242,7 @@ def test_prefilled_text_means_the_same_week(bitmask: int) -> None:
         for day, start, end in week.to_intervals(bitmask)
     ]
 
-    body = WEEK_TEXT.parse(WEEK_TEXT.format(intervals), pytest.fail)
+    body = WEEK_TEXT.parse(WEEK_TEXT.format(intervals))
 
     assert WeekIntervalsField().run_validation(body["intervals"]) == bitmask
 
@@ -334,14 +336,6 @@ def test_first_empty_week_is_stored_whatever_the_client_accepts(
     client.put(f"/users/{email}/availability", {"intervals": []}, "json", headers={"Accept": accept})
 
     assert not client.post("/users/availability/query", {"emails": [email]}, format="json").json().get("unset")
-
-
-def test_form_reports_a_blank_day(client: APIClient) -> None:
-    text = "Monday 9-17\r\nTuesday\r\nWednesday 10-14"
-
-    for page in (submit(client.put, ANN_WEEK, intervals=text), submit(client.post, "/users", **EVE, availability=text)):
-        assert "is read as a day off: Tuesday." in page.text
-    assert [interval["day"] for interval in client.get(ANN_WEEK).json()["intervals"]] == ["monday", "wednesday"]
 
 
 @pytest.mark.parametrize(

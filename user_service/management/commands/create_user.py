@@ -33,7 +33,7 @@ class Command(ServiceCommand):
     def handle(self, *args: Any, **options: Any) -> None:
         data = {name: options[name] for name in ("email", "name", "timezone")}
         try:
-            data["availability"] = AVAILABILITY_TEXT.parse("\n".join(options["availability"]), self.warn)
+            data["availability"] = AVAILABILITY_TEXT.parse("\n".join(options["availability"]))
         except ValueError as exc:
             raise CommandError(f"availability: {exc}") from None
         serializer = UserCreateSerializer(data=data)

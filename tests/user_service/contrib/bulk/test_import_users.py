@@ -396,12 +396,11 @@ def test_import_writes_an_audit_line_unless_it_changes_nothing(import_lines: Imp
     assert "created 1, updated 0" in line
 
 
-def test_early_shift_is_imported_with_a_warning(import_lines, client):
+def test_week_with_two_readings_is_a_bad_row(import_lines):
     result = import_lines("Name,Email,Intervals", "Bob,bob@example.org,Mon 5:30-11:30")
 
-    assert result.code == 0
-    assert "line 2: warning: 'Mon 5:30-11:30' is read as 05:30-11:30." in result.err
-    assert get_intervals(client, "bob@example.org") == [{"day": "monday", "start": "05:30", "end": "11:30"}]
+    assert (result.code, result.out) == (1, "created 0, updated 0, unchanged 0, bad 1\n")
+    assert "Write 17:30-23:30 or 05:30-11:30" in result.err
 
 
 @pytest.mark.parametrize("cell", ["flexible", "Mon 1-5", "Mon 9:10-12"])
@@ -482,11 +481,11 @@ def test_columns_and_first_users_are_shown_again_when_a_section_has_other_column
     ]
 
 
-@pytest.mark.parametrize("cell", ["Mon: 9-17; Tue: ; Wed: 10-14", "- Mon 9-17\n- Tue\n- Wed 10-14"])
+@pytest.mark.parametrize("cell", ["Mon: 9-17; Tue: ; Wed: 10-14", "- Mon 9-17\n- Tue -\n- Wed 10-14"])
 def test_blank_day_is_imported_as_a_day_off(import_lines, client, cell):
     result = import_lines("Name,Email,Availability", f'Bob,bob@example.org,"{cell}"')
 
-    assert "line 2: warning: A day without times is read as a day off: Tuesday." in result.err
+    assert "warning" not in result.err
     assert [interval["day"] for interval in get_intervals(client, "bob@example.org")] == ["monday", "wednesday"]
 
 

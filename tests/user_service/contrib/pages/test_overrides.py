@@ -82,7 +82,7 @@ def test_holiday_is_saved_as_a_range_of_dates(visitor: Client, client: APIClient
     [
         ("09:00 to 12:00", "09:00 to 12:00"),
         ("9-12, 14.15\N{EN DASH}15:30 and 18 until 24:00", "09:00 to 12:00, 14:15 to 15:30, 18:00 to 24:00"),
-        ("14:00 to 16:00; 9:00 to 12:00; 11:00 to 13:00", "09:00 to 13:00, 14:00 to 16:00"),
+        ("14:00 to 16:00; 9:00 to 12:00; 12:00 to 13:00", "09:00 to 13:00, 14:00 to 16:00"),
     ],
 )
 def test_times_can_be_written_in_any_usual_way(visitor: Client, client: APIClient, times: str, hours: str) -> None:
@@ -272,27 +272,15 @@ def test_page_warns_that_a_change_may_be_saved_after_a_redis_timeout() -> None:
 
 
 @pytest.mark.parametrize(
-    ("times", "reading"),
+    ("times", "message"),
     [
-        ("9-13, 2-6", "02:00 to 06:00, 09:00 to 13:00"),
-        ("9-5", "09:00 to 17:00"),
-        ("12am-3pm", "00:00 to 15:00"),
-        ("9-13, 2pm-6pm", None),
+        ("9-13, 2-6", "Write 14:00-18:00 or 02:00-06:00"),
+        ("12am-3pm", "For noon, write 12pm."),
+        ("9-12, 11-14", "overlaps"),
     ],
 )
-def test_guessed_times_are_shown_as_they_were_read(times: str, reading: str | None) -> None:
-    visitor = Client()
-    save(visitor, first=day(0), choice="times", times="10-11")
+def test_times_with_two_readings_are_rejected(times: str, message: str) -> None:
+    page = save(Client(), first=day(1), choice="times", times=times)
 
-    saved = save(visitor, first=day(1), last=day(2), choice="times", times=times)
-
-    shown = re.findall(r"Your times were read as <b>(.+?)</b>", visitor.get(saved["Location"]).text)
-    assert shown == ([reading] if reading else [])
-
-
-@pytest.mark.parametrize("query", ["guessed", "guessed=soon", f"guessed={day(0)}"], ids=["empty", "text", "date"])
-def test_link_to_a_guess_that_is_not_stored_shows_no_reading(query: str) -> None:
-    page = Client().get(f"{PAGE}?{query}")
-
-    assert page.status_code == HTTPStatus.OK
-    assert "were read as" not in page.text
+    assert page.status_code == HTTPStatus.BAD_REQUEST
+    assert message in page.text

@@ -138,15 +138,15 @@ def _parse_row(layout: Layout, header: CSVRow, row: CSVRow, *, skips_availabilit
                 "If that is wrong, write an IANA name, such as America/Phoenix."
             )
     if intervals := data.pop("intervals", "" if skips_availability else availability):
-        data["availability"] = {"intervals": _parse_intervals(intervals, warnings)}
+        data["availability"] = {"intervals": _parse_intervals(intervals)}
         if availability and not data["availability"]["intervals"]:  # a remark such as "Fridays off" is not a week
             raise ValidationError({"intervals": [f"{availability!r} has no times."]})
     return ParsedRow(data, emails[1:], warnings)
 
 
-def _parse_intervals(text: str, warnings: list[str]) -> list[dict[str, str]]:
+def _parse_intervals(text: str) -> list[dict[str, str]]:
     try:
-        return parse_ranges(text, warn=warnings.append)
+        return parse_ranges(text)
     except ValueError as exc:
         raise ValidationError({"intervals": [f"{exc} Use a format such as: {INTERVALS_EXAMPLE}"]}) from None
 

@@ -12,7 +12,7 @@ from rest_framework.exceptions import ValidationError
 from rest_framework.fields import empty
 
 from common.api.fields import BufferField, ChoiceField, ListField, RFC3339Field
-from common.api.forms import TextFormat, Warn
+from common.api.forms import TextFormat
 from common.api.serializers import IgnoredField, ServiceSerializer, StrictSerializer
 from common.domain.recurrence import FREQUENCIES
 from common.domain.timezones import to_epoch_minutes
@@ -25,7 +25,7 @@ from user_service.fields import DateField
 _MAX_SLOT_LENGTH = timedelta(hours=25)  # the day on which DST ends
 
 
-def _parse_selection(text: str, warn: Warn) -> Any:
+def _parse_selection(text: str) -> Any:
     names = [line.strip() for line in text.splitlines() if line.strip()]
     return True if names == ["true"] else names or empty
 

@@ -50,15 +50,6 @@ def build_override_ranges(overrides: Overrides) -> list[OverrideRange]:
     return ranges
 
 
-def format_override_hours(overrides: Overrides, iso_date: str) -> str:
-    """Return the hours of a date's override, or "" if it has none, or if the text is no date."""
-    try:
-        day = date.fromisoformat(iso_date)
-    except ValueError:
-        return ""
-    return format_day_hours(overrides.get(day, 0))
-
-
 def build_missed_meeting_rows(user: User, *, with_links: bool) -> list[EventRow]:
     """Return a row for each meeting during the user's overrides. A link is a credential, so only the user gets it."""
     tz = timezones.get_timezone(user.timezone)

@@ -1,7 +1,6 @@
 """The forms that set and remove date overrides."""
 
 from collections.abc import Callable
-from datetime import date
 
 from django import forms
 from django.utils.translation import gettext, gettext_lazy
@@ -29,7 +28,6 @@ class OverridesForm(SerializerForm):
     version = forms.CharField(required=False)  # the ETag of the overrides when the page was rendered
 
     edit: Callable[[Overrides], Overrides]
-    guessed_date: date | None = None  # the first of the dates, if their times could have meant other hours
 
     def check_version(self, stored: User) -> None:
         """Raise PreconditionFailed if the overrides have changed since the page was rendered.
@@ -83,9 +81,8 @@ class SetOverridesForm(OverridesForm):
         if data["times"] and choice != CUSTOM_TIMES:
             message = gettext("To be free at the times that you entered, choose “%(choice)s”.")
             self.add_error("choice", message % {"choice": AVAILABILITY_CHOICES[CUSTOM_TIMES]})
-        guesses: list[str] = []
         try:
-            intervals = parse_times(data["times"], guesses.append)
+            intervals = parse_times(data["times"])
         except ValueError as exc:
             self.add_error("times", str(exc))
             return
@@ -96,7 +93,6 @@ class SetOverridesForm(OverridesForm):
         values = self.validate_with(OverrideRangeInputSerializer, api_data)
         if not values:
             return
-        self.guessed_date = values["from"] if guesses else None
         if choice == USUAL_WEEK:
             self.edit = build_range_removal(values["from"], values["to"])
         else:

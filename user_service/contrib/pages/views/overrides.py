@@ -9,11 +9,7 @@ from django.utils import timezone
 from common.domain import timezones
 from common.web.views import PageView
 from user_service.access.permissions import get_caller
-from user_service.contrib.pages.context.overrides import (
-    build_missed_meeting_rows,
-    build_override_ranges,
-    format_override_hours,
-)
+from user_service.contrib.pages.context.overrides import build_missed_meeting_rows, build_override_ranges
 from user_service.contrib.pages.context.week import build_navigation_context
 from user_service.contrib.pages.forms.overrides import OverridesForm, RemoveOverridesForm, SetOverridesForm
 from user_service.contrib.pages.paths import overrides_path
@@ -35,8 +31,7 @@ class OverridesPageView(PageView):
         email = require_user_access(request, email)
         form = RemoveOverridesForm(request.POST) if "remove" in request.POST else SetOverridesForm(request.POST)
         if form.save(lambda: update_overrides(email, form.edit, form.check_version)):
-            query = f"?guessed={form.guessed_date}" if form.guessed_date else ""
-            return HttpResponseRedirect(f"{overrides_path(email)}{query}#saved")
+            return HttpResponseRedirect(f"{overrides_path(email)}#saved")
         return self._render(email, form)
 
     def _render(self, email: str, submitted_form: OverridesForm) -> HttpResponse:
@@ -57,7 +52,6 @@ class OverridesPageView(PageView):
             context.update(
                 timezone=user.timezone,
                 version=overrides_etag(user),
-                guessed_hours=format_override_hours(user.overrides, self.request.GET.get("guessed", "")),
                 missed_meetings=build_missed_meeting_rows(user, with_links=get_caller(self.request).is_self(email)),
                 upcoming_ranges=[date_range for date_range in ranges if date_range.last >= today],
                 past_ranges=[date_range for date_range in ranges if date_range.last < today],
