@@ -15,7 +15,7 @@ from typing import Any, NamedTuple, Self
 import orjson
 
 from common.domain import timezones, week
-from common.domain.intervals import CompactIntervals, Intervals, compute_available, subtract, unpack_between
+from common.domain.intervals import CompactIntervals, Intervals, compute_available, merge, subtract, unpack_between
 from common.domain.sync_status import CalendarSyncStatus
 from common.domain.timezones import DAY, from_epoch_minutes
 from common.domain.week import NEVER
@@ -149,9 +149,9 @@ class User:
         data.update(self.unknown_fields)
         return orjson.dumps(data)
 
-    def to_availability(self, start: int, end: int) -> "Availability":
-        """Return the effective availability that a query would load for this window, without the sync status."""
-        return build_availability(self.email, parse_user_record(self.encode()), start, end)
+    def to_availability(self, start: int, end: int, sync_status: CalendarSyncStatus | None = None) -> "Availability":
+        """Return the effective availability in this window. Without `sync_status`, it has no unread time."""
+        return build_availability(self.email, parse_user_record(self.encode()), start, end, sync_status)
 
 
 def generate_user_id() -> str:
@@ -240,6 +240,7 @@ class Availability(NamedTuple):
         overrides: Those within the window, in hexadecimal, by ISO date.
         busy: The busy times within the window, in minutes since the Unix epoch.
         sync_status: The combined sync status of the user's calendars, or None without calendars and reservations.
+        unread: The time within the window that W2Meet has not read of these calendars. The user is not free then.
     """
 
     email: str
@@ -252,6 +253,12 @@ class Availability(NamedTuple):
     busy: CompactIntervals | Intervals
     sync_status: CalendarSyncStatus | None
     id: str
+    unread: Intervals = ()
+
+    @property
+    def blocked(self) -> CompactIntervals | Intervals:
+        """The busy and the unread time."""
+        return merge([*self.busy, *self.unread]) if self.unread else self.busy
 
     def decode_overrides(self) -> dict[date, int]:
         return _decode_overrides(self.overrides)
@@ -262,8 +269,8 @@ class Availability(NamedTuple):
         return compute_available(timezones.get_timezone(self.timezone), start, end, weekdays, self.decode_overrides())
 
     def compute_free(self, start: int, end: int) -> Intervals:
-        """Return when the user is available and not busy, in a part of the window."""
-        return subtract(self.compute_available(start, end), tuple(self.busy))
+        """Return when the user is available and not blocked, in a part of the window."""
+        return subtract(self.compute_available(start, end), tuple(self.blocked))
 
 
 def build_availability(
@@ -275,12 +282,15 @@ def build_availability(
     """
     overrides: Mapping[str, str] = _EMPTY
     busy: CompactIntervals | Intervals = ()
+    unread: Intervals = ()
     if start < end:
         if data["overrides"]:
             first_date, last_date = _get_date_range(start, end)
             overrides = {day: free for day, free in data["overrides"].items() if first_date <= day <= last_date}
         if data.get("busy"):
             busy = unpack_between(data["busy"], start, end)
+        if sync_status and sync_status.gap:
+            unread = ((max(start, sync_status.gap.start), end),)
     # Keyword arguments would make large queries measurably slower.
     return Availability(
         email,
@@ -293,6 +303,7 @@ def build_availability(
         busy,
         sync_status,
         data.get("id", ""),
+        unread,
     )
 
 

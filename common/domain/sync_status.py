@@ -8,18 +8,23 @@ end of the period for which its busy times are known.
 from collections.abc import Iterable, Mapping
 from typing import Any, NamedTuple, Self
 
+from common.domain.coverage import Gap, GapCause
+
 # Replaces the name of an event's participant in a sync status, so that the event's link does not reveal whose calendar
 # is incomplete. It cannot collide with a real name, which never contains a slash.
 ANONYMOUS_PARTICIPANT = "/someone"
 # A key that is stored with the fields of a user's CalendarSyncStatus. Its value is the time at which the next sync of
 # one of their feeds or accounts is due, or None if they have neither.
 NEXT_SYNC_KEY = "next_sync"
+# Another such key, with the values of their combined `Coverage`. Releases up to 1.26 drop it when they write.
+COVERAGE_KEY = "coverage"
 
 
 class CalendarSyncStatus(NamedTuple):
     """Combined sync status of a user's calendars: oldest sync and earliest end of coverage.
 
-    A user whose only busy time comes from reservations has one too, with the default values.
+    A user whose only busy time comes from reservations has one too, with the default values. `gap` is their
+    unread time within the window of a query, and is not stored.
     """
 
     as_of: int | None = None
@@ -27,6 +32,7 @@ class CalendarSyncStatus(NamedTuple):
     is_unread: bool = False
     until: int | None = None
     is_partial: bool = False
+    gap: Gap | None = None
 
     @property
     def has_calendar(self) -> bool:
@@ -45,23 +51,31 @@ def encode_sync_statuses(statuses: Mapping[str, CalendarSyncStatus]) -> dict[str
     data: dict[str, Any] = {"calendars": {email: status[:4] for email, status in statuses.items()}}
     if partial:
         data["partial"] = partial
+    if gaps := {email: list(status.gap) for email, status in statuses.items() if status.gap}:
+        data["gaps"] = gaps
     return data
 
 
 def decode_sync_statuses(data: Mapping[str, Any]) -> dict[str, CalendarSyncStatus]:
     """Decode the result of `encode_sync_statuses`. Raise TypeError or ValueError for another document."""
     partial = set(data.get("partial", ()))
+    gaps = _decode_gaps(data)
     return {
-        email: CalendarSyncStatus(as_of, is_stale, is_unread, until, email in partial)
+        email: CalendarSyncStatus(as_of, is_stale, is_unread, until, email in partial, gaps.get(email))
         for email, (as_of, is_stale, is_unread, until) in data.get("calendars", {}).items()
     }
+
+
+def _decode_gaps(data: Mapping[str, Any]) -> dict[str, Gap]:
+    return {email: Gap(GapCause(cause), start) for email, (cause, start) in data.get("gaps", {}).items()}
 
 
 class GroupSyncStatus(NamedTuple):
     """The oldest sync behind a query result, and the attendees whose busy time may be incomplete.
 
     Attendees in `beyond` have a calendar whose coverage ends before the window does. `coverage` has `as_of` and `until`
-    for the attendees in `stale`, `unread` and `beyond`. Those in `not_connected` have no calendar.
+    for the attendees in `stale`, `unread` and `beyond`. Those in `not_connected` have no calendar. Those in `gaps` are
+    not free in a part of the window, because it has not been read.
     """
 
     as_of: int | None
@@ -71,18 +85,21 @@ class GroupSyncStatus(NamedTuple):
     coverage: Mapping[str, tuple[int | None, int | None]]
     partial: list[str]
     not_connected: list[str]
+    gaps: Mapping[str, Gap]
 
     def encode(self) -> dict[str, Any]:
         """Return the JSON that `decode` reads."""
         # Older releases expect exactly five values.
-        return {"calendars": self[:5], "partial": self.partial, "not_connected": self.not_connected}
+        data = {"calendars": self[:5], "partial": self.partial, "not_connected": self.not_connected}
+        return {**data, "gaps": {email: list(gap) for email, gap in self.gaps.items()}} if self.gaps else data
 
     @classmethod
     def decode(cls, data: Mapping[str, Any]) -> Self:
         """Decode the result of `encode`. Raise AttributeError, TypeError or ValueError for another document."""
         as_of, stale, unread, beyond, coverage = data["calendars"]
         coverage = {email: (synced_at, until) for email, (synced_at, until) in coverage.items()}
-        return cls(as_of, stale, unread, beyond, coverage, data.get("partial", []), data.get("not_connected", []))
+        partial, not_connected = data.get("partial", []), data.get("not_connected", [])
+        return cls(as_of, stale, unread, beyond, coverage, partial, not_connected, _decode_gaps(data))
 
 
 def summarize_sync_statuses(
@@ -106,4 +123,5 @@ def summarize_sync_statuses(
         },
         partial=sorted(email for email, status in statuses.items() if status.is_partial),
         not_connected=sorted(email for email in emails if email not in connected),
+        gaps={email: status.gap for email, status in statuses.items() if status.gap and status.gap.start < end},
     )

@@ -3,10 +3,12 @@
 from datetime import date, datetime, time
 from typing import NamedTuple
 
+from common.clock import current_minute
 from common.domain import timezones, week
 from common.domain.intervals import Intervals, get_utc_offsets, intersect, to_utc_intervals
 from common.domain.timezones import DAY, EPOCH, from_local
 from user_service.models import User
+from user_service.store.availability import decode_sync_status
 
 _HOUR_BITMASKS = [week.day_from_range(4 * hour, 4 * (hour + 1)) for hour in range(week.HOURS_PER_DAY)]
 
@@ -18,7 +20,7 @@ class AgendaDay(NamedTuple):
         hours: When each of the 24 local hours takes place. A DST change skips or repeats some.
         available: The weekly availability on this date, or its override.
         busy: The busy times from calendars.
-        free: `available` minus `busy`.
+        free: `available` minus `busy`, and minus the time that W2Meet has not read.
     """
 
     date: date
@@ -36,7 +38,7 @@ def build_agenda(user: User, first: date, count: int) -> list[AgendaDay]:
     start = from_local(datetime.combine(first - DAY, time()), tz)
     end = from_local(datetime.combine(first + (count + 1) * DAY, time()), tz)
     utc_offsets = get_utc_offsets(tz, start, end)
-    availability = user.to_availability(start, end)
+    availability = user.to_availability(start, end, decode_sync_status(user.sync_status, current_minute(), end))
     available, free = availability.compute_available(start, end), availability.compute_free(start, end)
     busy = tuple(availability.busy)
 

@@ -3,7 +3,7 @@
 import base64
 import secrets
 import zlib
-from collections.abc import Collection, Iterable, Mapping
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field, replace
 from enum import StrEnum
 from typing import Any, NamedTuple, Self, TypedDict
@@ -11,13 +11,16 @@ from typing import Any, NamedTuple, Self, TypedDict
 import orjson
 
 from common.domain.intervals import Interval, Intervals, pack, unpack
-from common.domain.sync_status import NEXT_SYNC_KEY, CalendarSyncStatus
+from common.domain.timezones import DAY_MINUTES
 from user_service.contrib.calendars.appointments import pack_appointments, unpack_appointments
 
 # The reserved name of the calendar that holds a user's reservations for events and bookings.
 RESERVATIONS_CALENDAR = "w2meet-events"
 MAX_CALENDARS = 20  # per user
 MAX_SELECTED_CALENDARS = 50  # per account: the limit of one free/busy query at Google
+# The sync window, relative to today.
+DAYS_BACK = 1
+DAYS_AHEAD = 400
 
 _REDACTED_NAME = "a calendar of this account"
 
@@ -56,7 +59,6 @@ class TransparentPolicy(StrEnum):
     FREE = "free"
 
 
-_FAILED_STATES = (CalendarState.FAILING, CalendarState.REFUSED)
 OAUTH_KINDS = (CalendarKind.GOOGLE, CalendarKind.MICROSOFT)
 # These recognize declined invitations by the addresses in `Calendar.owner`.
 KINDS_WITH_OWNER = (CalendarKind.FEED, CalendarKind.CALDAV, CalendarKind.UPLOAD)
@@ -113,6 +115,8 @@ class SyncState:
     Attributes:
         remote_calendars: The busy times of each calendar of the account, by a hash of its id or URL. Their
             appointments are outdated if the account's `packed_appointments` is None.
+        missing_as_of: The time of the last successful sync of each calendar that has failed since, by the same
+            hash. None if there was none.
         caldav_state: The discovery result and the sync tokens of the CalDAV client.
         timezone: The user's time zone when `caldav_state` was stored.
         encrypted_names: The calendars that a CalDAV server lists, and the selected ones that it does not.
@@ -123,6 +127,7 @@ class SyncState:
     """
 
     remote_calendars: Mapping[str, RemoteBusyTimes] = field(default_factory=dict)
+    missing_as_of: Mapping[str, int | None] = field(default_factory=dict)
     caldav_state: dict[str, Any] | None = None
     timezone: str | None = None
     encrypted_names: str | None = None
@@ -138,6 +143,7 @@ class SyncState:
             "timezone": self.timezone,
             "names": self.encrypted_names,
             "far_due": self.full_sync_due,
+            "missing_as_of": self.missing_as_of or None,
         }
         stored: dict[str, Any] = {"parts": parts} if parts else {}
         if appointments := {key: remote.packed_appointments for key, remote in remotes if remote.packed_appointments}:
@@ -155,6 +161,7 @@ class SyncState:
             remote_calendars={
                 key: RemoteBusyTimes(unpack(part[0]), part[1], appointments.get(key, "")) for key, part in parts.items()
             },
+            missing_as_of=notes.pop("missing_as_of", {}),
             caldav_state=notes.pop("state", None),
             timezone=notes.pop("timezone", None),
             encrypted_names=notes.pop("names", None),
@@ -191,6 +198,12 @@ _RECORD_KEYS = {
 _SYNC_CACHE_KEYS = {"cached_content": "kept", "sync_state_json": "progress"}
 
 
+def compute_sync_window(now: int) -> Interval:
+    """Return the interval that a sync at this minute reads. It consists of whole UTC days, so it moves once a day."""
+    today = now // DAY_MINUTES * DAY_MINUTES
+    return today - DAYS_BACK * DAY_MINUTES, today + (DAYS_AHEAD + 1) * DAY_MINUTES
+
+
 def build_generation() -> str:
     return secrets.token_hex(8)
 
@@ -213,6 +226,8 @@ class Calendar:
         packed_appointments: Use `get_appointments` and `with_busy`. Empty if the source has only merged busy time. None
             if the busy time was pushed, or if the last sync was that of a release that does not store appointments.
         unread_events: The number of events that could not be parsed completely.
+        missing_as_of: The values of `SyncState.missing_as_of`. Unlike `missing` and the sync state, they stay with the
+            busy times when the calendar is replaced.
         failures: The number of consecutive failed or incomplete syncs.
         secret: The encrypted CalendarCredentials.
         cached_content: The `reservations` as JSON, or an uploaded file compressed with zlib. The first sync of an
@@ -241,6 +256,7 @@ class Calendar:
     packed_appointments: str | None = None
     unread_events: int = 0
     missing: tuple[MissingCalendar, ...] = ()
+    missing_as_of: tuple[int | None, ...] = ()
     failures: int = 0
     secret: str = ""
     cached_content: bytes = b""
@@ -273,11 +289,23 @@ class Calendar:
         return SyncState.decode(self.sync_state_json)
 
     @property
+    def has_failed(self) -> bool:
+        """Whether the last sync failed as a whole."""
+        return self.state in (CalendarState.FAILING, CalendarState.REFUSED)
+
+    @property
     def sync_error(self) -> str:
         """Why the last sync failed, also if it failed only for some calendars of an account. Empty if it did not."""
-        if self.state in _FAILED_STATES:
+        if self.has_failed:
             return self.reason
         return " ".join(dict.fromkeys(missing.reason for missing in self.missing))
+
+    @property
+    def awaits_consent(self) -> bool:
+        """Whether this is a Google or Microsoft account that has never been connected."""
+        # Up to 1.26, a `refresh` queued such an account, and its sync has refused it.
+        is_idle = self.next_sync is None or self.state == CalendarState.REFUSED
+        return self.kind in OAUTH_KINDS and not self.account and is_idle
 
     @property
     def options(self) -> dict[str, str]:
@@ -320,6 +348,8 @@ class Calendar:
         record["missing"] = [{"name": missing.name, "reason": missing.reason} for missing in self.missing]
         if self.packed_appointments is not None:
             record["appointments"] = _compute_sync_checksum(record), self.packed_appointments
+        if self.missing_as_of:
+            record["missing_as_of"] = self.as_of, self.missing_as_of
         record.update(self.unknown_fields)
         return orjson.dumps(record)
 
@@ -337,6 +367,9 @@ class Calendar:
         checksum, packed_appointments = stored.pop("appointments", (None, None))
         if checksum is not None and checksum == _compute_sync_checksum(values):
             values["packed_appointments"] = packed_appointments
+        as_of, missing_as_of = stored.pop("missing_as_of", (None, ()))
+        if as_of == values["as_of"]:  # 1.26 keeps the key when it syncs the account
+            values["missing_as_of"] = tuple(missing_as_of)
         for attribute, key in _SYNC_CACHE_KEYS.items():
             values[attribute] = base64.b64decode(stored.pop(key, ""))
         values["busy"] = unpack(values["busy"])
@@ -359,27 +392,6 @@ def is_reservations_calendar(calendar: Calendar) -> bool:
     return (
         calendar.name == RESERVATIONS_CALENDAR and calendar.kind == CalendarKind.BUSY and bool(calendar.cached_content)
     )
-
-
-def summarize_sync_status(calendars: Collection[Calendar]) -> dict[str, Any]:
-    """Return the combined sync status of a user's calendars in its stored form, or {} if there are none."""
-    if not calendars:
-        return {}
-    # Reservations are always current. Their `as_of` is only the time of the last booking.
-    synced = [
-        calendar
-        for calendar in calendars
-        if (calendar.name, calendar.kind) != (RESERVATIONS_CALENDAR, CalendarKind.BUSY)
-    ]
-    status = CalendarSyncStatus(
-        as_of=min((calendar.as_of for calendar in synced if calendar.as_of is not None), default=None),
-        is_stale=any(calendar.state in _FAILED_STATES for calendar in synced),
-        is_unread=any(calendar.as_of is None for calendar in synced),
-        until=min((calendar.covers[1] for calendar in synced if calendar.covers), default=None),
-        is_partial=any(calendar.unread_events or calendar.missing for calendar in synced),
-    )
-    due_times = [calendar.next_sync for calendar in synced if calendar.kind in REMOTE_KINDS and calendar.next_sync]
-    return {**status._asdict(), NEXT_SYNC_KEY: min(due_times, default=None)}
 
 
 def may_have_sync_error(sync_status: Mapping[str, Any]) -> bool:

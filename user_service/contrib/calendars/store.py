@@ -11,6 +11,7 @@ from typing import Any, NamedTuple
 from common.api.exceptions import Conflict
 from common.domain.intervals import merge, pack
 from common.domain.yielding import yield_often
+from user_service.contrib.calendars.coverage import summarize_sync_status
 from user_service.contrib.calendars.exceptions import TooManyCalendars, UnknownCalendar
 from user_service.contrib.calendars.models import (
     MAX_CALENDARS,
@@ -18,7 +19,6 @@ from user_service.contrib.calendars.models import (
     Calendar,
     CalendarKind,
     is_reservations_calendar,
-    summarize_sync_status,
 )
 from user_service.exceptions import TooManyChanges, UnknownUser
 from user_service.models import User, decode_user
@@ -277,6 +277,12 @@ def rewrite_calendar(email: str, name: str, edit: Callable[[Calendar], Calendar]
         if write(compare_and_set({command("GET", keys.user(email)): stored.record}, commands)):
             return True
     raise TooManyChanges
+
+
+def build_summary_write(stored: UserCalendars) -> Command:
+    """Return the write that computes a user's sync status again, unless the user changes in the meantime."""
+    save_user = _build_user_command(stored.user, summarize_sync_status(stored.calendars.values()))
+    return compare_and_set({command("GET", keys.user(stored.user.email)): stored.record}, [save_user])
 
 
 def claim_due(now: int, lease_seconds: int, token: str) -> Claim | None:

@@ -21,6 +21,7 @@ from common.domain.intervals import FOREVER, Intervals, clip, merge
 from common.domain.timezones import DAY_MINUTES, RULES_VERSION
 from user_service.contrib.calendars.appointments import Appointment, list_times, pack_with_uids, unpack_with_uids
 from user_service.contrib.calendars.connect.providers import get_oauth_app
+from user_service.contrib.calendars.coverage import compute_coverage
 from user_service.contrib.calendars.crypto import (
     DecryptionError,
     decrypt,
@@ -31,6 +32,7 @@ from user_service.contrib.calendars.crypto import (
 )
 from user_service.contrib.calendars.exceptions import ProviderNotConfigured
 from user_service.contrib.calendars.models import (
+    ACCOUNT_KINDS,
     Calendar,
     CalendarCredentials,
     CalendarKind,
@@ -59,6 +61,8 @@ from user_service.contrib.calendars.services import get_sync_window
 from user_service.models import User
 
 MAX_BACKOFF_MINUTES = 6 * 60
+# The longest backoff from this long before a calendar expires. Its user should not stay blocked after an outage.
+EXPIRY_BACKOFF_MINUTES = 60
 DECRYPTION_RETRY_MINUTES = 50  # with the jitter, a calendar recovers within an hour after its key is back
 MAX_COUNTED_FAILURES = 10  # caps `Calendar.failures`, the exponent of the backoff
 # The fraction of a delay that is added at random, so that calendars are not all synced at once.
@@ -92,6 +96,7 @@ def sync(calendar: Calendar, user: User) -> Calendar:
         reason="",
         failures=synced.failures if is_incomplete else 0,
         as_of=now,
+        missing_as_of=synced.missing_as_of if calendar.kind in ACCOUNT_KINDS else (),
         next_sync=max(not_before, now + _add_jitter(delay)),
     )
 
@@ -114,6 +119,8 @@ def _schedule_retry(calendar: Calendar, error: SyncError) -> Calendar:
     else:
         base_delay = 1 if isinstance(error, TransientSyncError) else settings.CALENDAR_SECONDS / 60
         state, delay = CalendarState.FAILING, min(base_delay * 2**failures, MAX_BACKOFF_MINUTES)
+        if expires_at := compute_coverage(calendar).expires_at:
+            delay = min(delay, max(expires_at - EXPIRY_BACKOFF_MINUTES - current_minute(), EXPIRY_BACKOFF_MINUTES))
     return replace(
         calendar,
         state=state,
@@ -179,17 +186,16 @@ def sync_feed(calendar: Calendar, user: User, start: int, end: int) -> Calendar:
 def sync_caldav(calendar: Calendar, user: User, start: int, end: int) -> Calendar:
     """Fetch and parse those calendars of a CalDAV account that have changed.
 
-    A selected calendar that the server does not list is `missing`. While others are left, its busy times are dropped,
-    because the user may have deleted it on purpose.
+    A selected calendar that the server does not list is `missing`, like one that fails.
     """
     previous_state = calendar.sync_state
     credentials = decrypt_credentials(calendar, user)
     account, event_files = _fetch_caldav_account(calendar, credentials, previous_state, user, start, end)
     last_known_names = _get_last_known_names(calendar, previous_state, user)
     unlisted = caldav.find_unlisted(credentials.get("calendars", []), account["names"], last_known_names)
-    missing = tuple(MissingCalendar(name, NOT_LISTED.format(server=calendar.host)) for name, _ in unlisted.values())
-    names = {url: name for url, (name, is_selected) in account["names"].items() if is_selected}
+    names = {url: name for url, (name, is_selected) in (account["names"] | unlisted).items() if is_selected}
     errors = _deserialize_errors(account["errors"])
+    not_listed = RetryableSyncError(NOT_LISTED.format(server=calendar.host))
     failed_urls = errors.keys() - account["event_counts"].keys()  # the others have arrived in part
     caldav_state = caldav.AccountState.from_json(account["state"])
     busy_times = _get_stored_busy_times(calendar, previous_state, names)
@@ -215,9 +221,10 @@ def sync_caldav(calendar: Calendar, user: User, start: int, end: int) -> Calenda
         timezone=user.timezone,
         encrypted_names=encrypt(account["names"] | unlisted, calendar, user),
     )
-    if failed_urls == names.keys():
+    if failed_urls | unlisted.keys() == names.keys():
         # Store the state anyway, so that the next sync starts with another calendar, and the user can select others.
         error = next(iter(errors.values()), RetryableSyncError(SELECTION_GONE.format(server=calendar.host)))
+        missing = tuple(MissingCalendar(names[url], not_listed.reason) for url in unlisted)
         error.calendar = replace(calendar.with_sync_state(sync_state), missing=missing)
         raise error
 
@@ -227,8 +234,7 @@ def sync_caldav(calendar: Calendar, user: User, start: int, end: int) -> Calenda
     is_incomplete = was_cut_short and made_progress
     failures = min(calendar.failures + 1, MAX_COUNTED_FAILURES) if is_incomplete else 0
     calendar = replace(calendar, covers=(start, end), cached_content=b"", failures=failures, digest=RULES_VERSION)
-    synced = _merge_account(calendar, busy_times, errors, names, sync_state)
-    return replace(synced, missing=synced.missing + missing)
+    return _merge_account(calendar, busy_times, errors | dict.fromkeys(unlisted, not_listed), names, sync_state)
 
 
 def _get_last_known_names(calendar: Calendar, sync_state: SyncState, user: User) -> caldav.CalendarNames:
@@ -303,7 +309,8 @@ def sync_oauth_account(calendar: Calendar, user: User, start: int, end: int) -> 
     calendar = replace(calendar, secret=encrypt_credentials(account["credentials"], calendar, user))
     errors = _deserialize_errors(account["errors"])
     if not account["busy_times"]:
-        error = next(iter(errors.values()))
+        # The error of a holiday calendar must not hide that of another one.
+        error = errors[min(errors, key=oauth_busy_times.is_google_holiday_calendar)]
         error.calendar = calendar
         raise error
 
@@ -428,13 +435,26 @@ def _merge_account(
         for calendar_id, error in errors.items()
     )
     retry_after = max((error.retry_after for error in errors.values()), default=0)
+    missing_as_of = {
+        _hash_id(calendar_id): _get_last_success(calendar, sync_state, _hash_id(calendar_id))
+        for calendar_id in errors
+        if not oauth_busy_times.is_google_holiday_calendar(calendar_id)
+    }
     calendar = calendar.with_busy(merged, list_times(all_appointments))
     return replace(
-        calendar.with_sync_state(replace(sync_state, remote_calendars=remote_calendars)),
+        calendar.with_sync_state(replace(sync_state, remote_calendars=remote_calendars, missing_as_of=missing_as_of)),
+        missing_as_of=tuple(missing_as_of.values()),
         unread_events=sum(remote.unread_events for remote in remote_calendars.values()),
         missing=missing,
         next_sync=math.ceil((time.time() + retry_after) / 60),
     )
+
+
+def _get_last_success(account: Calendar, sync_state: SyncState, key: str) -> int | None:
+    """Return when one calendar of an account was last synced without an error, given the state before this sync."""
+    if key not in sync_state.remote_calendars:
+        return None
+    return sync_state.missing_as_of.get(key, account.as_of)
 
 
 def _hash_id(calendar_id: str) -> str:

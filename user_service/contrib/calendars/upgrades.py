@@ -1,10 +1,11 @@
 """Repair the calendars that earlier releases have stored.
 
-| step                          | data of   | what those releases did                                         |
-| ----------------------------- | --------- | --------------------------------------------------------------- |
-| `_resume_abandoned_calendars` | up to 1.2 | stopped syncing a calendar after a single bad response          |
-| `_repair_sync_statuses`       | up to 1.6 | stored the time of a user's last booking as `as_of`             |
-| `_index_failing_calendars`    | up to 1.7 | did not add a failing calendar to the index                     |
+| step                          | data of    | what those releases did                                         |
+| ----------------------------- | ---------- | --------------------------------------------------------------- |
+| `_resume_abandoned_calendars` | up to 1.2  | stopped syncing a calendar after a single bad response          |
+| `_repair_sync_statuses`       | up to 1.6  | stored the time of a user's last booking as `as_of`             |
+| `_index_failing_calendars`    | up to 1.7  | did not add a failing calendar to the index                     |
+| `_add_coverage`               | up to 1.26 | did not store how far and for how long calendars count as read  |
 
 The worker runs all steps when it starts, and once more after a rolling upgrade has had time to finish. What an earlier
 release did not store of a calendar's source needs no step: the next sync fetches it.
@@ -13,7 +14,9 @@ release did not store of a calendar's source needs no step: the next sync fetche
 from collections.abc import Iterable, Sequence
 from contextlib import suppress
 
-from common.domain.sync_status import NEXT_SYNC_KEY
+from common.clock import current_minute
+from common.domain.intervals import FOREVER
+from common.domain.sync_status import COVERAGE_KEY, NEXT_SYNC_KEY
 from user_service.contrib.calendars import store
 from user_service.contrib.calendars.exceptions import UnknownCalendar
 from user_service.contrib.calendars.models import (
@@ -34,6 +37,7 @@ def repair_users(users: Sequence[User]) -> None:
     _resume_abandoned_calendars(users)
     _repair_sync_statuses(users)
     _index_failing_calendars(users)
+    _add_coverage(users)
 
 
 def _resume_abandoned_calendars(users: Iterable[User]) -> None:
@@ -75,4 +79,19 @@ def _index_failing_calendars(users: Iterable[User]) -> None:
         writes.append(compare_and_set({command("GET", keys.user(user.email)): record}, commands))
     if writes:
         with suppress(RedisRejected, UserLocked):  # only a metric depends on the index, so the worker goes on
+            write_all(writes)
+
+
+def _add_coverage(users: Iterable[User]) -> None:
+    """Skip users with a sync that is due. It adds the coverage too, and their calendars may be old but healthy."""
+    now = current_minute()
+    emails = [
+        user.email
+        for user in users
+        if user.has_calendar
+        and COVERAGE_KEY not in user.sync_status
+        and now < (user.sync_status.get(NEXT_SYNC_KEY) or FOREVER)
+    ]
+    if writes := [store.build_summary_write(stored) for stored in store.iter_user_calendars(emails)]:
+        with suppress(RedisRejected, UserLocked):  # the next sync of any of their calendars does the same
             write_all(writes)

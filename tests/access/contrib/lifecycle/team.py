@@ -1,6 +1,7 @@
 """Users and meetings that refer to Bob in every possible way."""
 
 import re
+from dataclasses import replace
 from datetime import date
 from typing import Any
 from urllib.parse import urlencode
@@ -13,6 +14,7 @@ from tests.support.access import ANN, BOB, ROOT, APIRequest, CreateToken
 from tests.support.crashes import Primaries
 from tests.support.events import ALWAYS, MONDAY
 from tests.support.pages import read_form
+from tests.support.reference_model import minute
 from user_service.access.models import ALL_SCOPES, Caller
 from user_service.contrib.calendars import store as calendar_store
 from user_service.contrib.calendars.crypto import decrypt, encrypt
@@ -113,11 +115,11 @@ class Team:
         return path.replace("event", "events"), key
 
     def _add_calendar_names(self) -> None:
-        """Store what the sync of a CalDAV account leaves behind."""
+        """Store what the sync of a CalDAV account leaves behind, if it runs in the week of the meetings."""
         calendar_store.change_calendar(
             BOB,
             "work",
-            lambda user, calendar: calendar.with_sync_state(
+            lambda user, calendar: replace(calendar, as_of=minute("2030-01-07T00:00Z")).with_sync_state(
                 SyncState(encrypted_names=encrypt({"/home/": "Home"}, calendar, user))
             ),
         )

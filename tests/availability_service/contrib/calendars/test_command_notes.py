@@ -16,7 +16,7 @@ NOTE = "A calendar of Ann has not been synced yet.\n"
 def test_incomplete_calendar_only_adds_a_line_to_standard_error(users, store_user, bobs_hours):
     store_user("ann", "monday 09-11")
     store_user("bob", bobs_hours)
-    arguments = ["common", ANN, BOB, "--start", "2030-01-07"]
+    arguments = ["common", ANN, BOB, "--start", "2020-01-06"]  # the past is never blocked
     before = call(*arguments)
     upload = {"data": b"BEGIN:VCALENDAR", "headers": {"Content-Type": "text/calendar"}}
     assert requests.put(f"{users.url}/users/{ANN}/calendars/file", **upload, timeout=30).ok  # no worker reads it

@@ -23,7 +23,7 @@ def add_unread_calendar(users):
 
 @pytest.mark.parametrize("options", [[], ["--repeat", "weekly"], ["--duration", "180"]])
 def test_incomplete_calendar_only_adds_a_line_to_standard_error(users, options):
-    arguments = ["suggest", ANN, "--start", "2030-01-07", *options]
+    arguments = ["suggest", ANN, "--start", "2020-01-06", *options]  # the past is never blocked
     before = call(*arguments)
     add_unread_calendar(users)
 
@@ -37,7 +37,11 @@ def test_warning_for_an_event_names_nobody(users):
     poll = {"title": "Lunch", "timezone": "UTC", "dates": ["2030-01-07"], "start": "09:00", "end": "12:00"}
     event_id = requests.post(f"{users.url}/events", json=poll, timeout=30).json()["id"]
     assert requests.put(f"{users.url}/events/{event_id}/people/Ann", json={"email": ANN}, timeout=30).ok
-    before = call("suggest", "--event", event_id)
     add_unread_calendar(users)
 
-    assert call("suggest", "--event", event_id) == (0, before.out, "A calendar of someone is only partly synced.\n")
+    result = call("suggest", "--event", event_id)
+
+    assert (result.code, result.out) == (0, "")
+    assert [line for line in result.err.splitlines() if "calendar" in line] == [
+        "A calendar of someone is only partly synced."
+    ]

@@ -87,7 +87,7 @@ def test_unlisted_calendar_is_missing_under_its_last_name_until_it_returns(clien
     for _ in range(2):
         work = sync_again(client)
         assert (work["state"], work["missing"]) == ("ok", [{"name": "The team", "reason": UNLISTED}])
-        assert (busy(client), get_warnings(client)) == (busy_in("own"), {"partial"})
+        assert (busy(client), get_warnings(client)) == (busy_in("own", "team"), {"partial"})
     page = Client().get(PAGE).text
     assert ("Up to date" in page, "The team is missing." in page, CHOOSE_ADVICE in page) == (False, True, True)
     assert "Check your calendars" in Client().get("/week/ann@example.org").text

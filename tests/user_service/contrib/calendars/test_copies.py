@@ -14,6 +14,7 @@ import time_machine
 from django.test import Client
 from rest_framework.test import APIClient
 
+from common.clock import current_minute
 from common.domain.intervals import pack
 from tests.support import calendar_providers as dav
 from tests.support import page_bookings
@@ -390,7 +391,7 @@ def test_failing_calendar_of_an_account_does_not_bring_back_outdated_appointment
     with dav.Nextcloud() as server:
         put(client, WORK, serve_caldav(server, work=[vevent("10:00/10:30"), vevent("10:30/11:00")], home=[]))
         sync_due()
-        edit_record(as_of=1)
+        edit_record(as_of=current_minute() - 1)
         del server.routes["REPORT /remote.php/dav/calendars/ann@example.org/work/"]
 
         assert sync_again(client)["missing"]

@@ -584,7 +584,7 @@ def test_rdate_query_without_a_response_is_reported_and_repeated(client, series_
     during = sync_again(client)
 
     assert (during["state"], [item["name"] for item in during["missing"]]) == ("ok", ["Work"])
-    assert (busy(client), get_warnings(client)) == ([interval(0, 1)], {"partial"})
+    assert (busy(client), get_warnings(client)) == ([interval(0, 1)], {"partial", "unread"})
     assert ">missing</span>" not in Client().get("/week/ann@example.org/calendars?choose=work").text, "it is not gone"
     series_dav.rdate_query = series_dav.working_rdate_query
     assert sync_again(client)["missing"] == []

@@ -108,7 +108,9 @@ def _parse_calendar(files: list[bytes], options: ParseOptions) -> tuple[ParseRes
             errors.append(exc)
             # An empty event counts as unread, also when the reduced file is parsed again.
             calendars.append(Component("VCALENDAR", components=[Component("VEVENT")]))
-    if errors and len(errors) == len(contents):
+    # A CalDAV calendar has a file for each event. But each file of an archive is a whole calendar.
+    is_archive = len(contents) > len(files)
+    if errors and (is_archive or len(errors) == len(contents)):
         raise errors[0]
 
     busy, appointments, unread_events = compute_busy_times(

@@ -275,15 +275,16 @@ def _get_display_name(url: str, properties: Properties) -> str:
 
 
 def find_unlisted(selected_urls: Collection[str], listed: CalendarNames, last_known: CalendarNames) -> CalendarNames:
-    """Return the selected calendars that the server does not list, under their last known names."""
+    """Return the selected calendars that the server does not list, under their last known URLs and names."""
     listed_paths = {normalize_path(url) for url in listed}
-    names_by_path = {normalize_path(url): name for url, (name, _) in last_known.items()}
+    known_by_path = {normalize_path(url): (url, name) for url, (name, _) in last_known.items()}
     urls_by_path = {normalize_path(url): url for url in selected_urls}
-    return {
-        url: (names_by_path.get(path) or _get_display_name(url, {}), True)
+    unlisted = [
+        known_by_path.get(path) or (url, _get_display_name(url, {}))
         for path, url in urls_by_path.items()
         if path not in listed_paths
-    }
+    ]
+    return {url: (name, True) for url, name in unlisted}
 
 
 def _compute_version(properties: Properties, days: range) -> str:

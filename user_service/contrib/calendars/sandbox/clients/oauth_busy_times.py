@@ -162,7 +162,7 @@ def _parse_google_busy_times(
     codes = [error.get("reason") for entry in (group, *members) for error in entry.get("errors", [])]
 
     error: SyncError | None = None
-    if "notFound" in codes and calendar_id.endswith(_GOOGLE_HOLIDAY_SUFFIX):
+    if "notFound" in codes and is_google_holiday_calendar(calendar_id):
         error = RetryableSyncError(NO_GOOGLE_HOLIDAYS)
     elif codes or not busy_lists or len(busy_lists) < len(members):
         error = error_for_code(
@@ -175,6 +175,10 @@ def _parse_google_busy_times(
         for period in chain(*busy_lists)
     ]
     return busy, error
+
+
+def is_google_holiday_calendar(calendar_id: str) -> bool:
+    return calendar_id.endswith(_GOOGLE_HOLIDAY_SUFFIX)
 
 
 def _fetch_microsoft(

@@ -1,0 +1,58 @@
+"""Bookings and polls take no time that W2Meet has not read of an attendee's calendar."""
+
+import pytest
+
+from tests.support.calendar_api import WORK, put
+from tests.support.events import ANN, BEN, MONDAY, hour
+from tests.support.problems import assert_problem
+from tests.support.reference_model import minute
+from tests.support.unread_time import CUT_OFF
+
+
+@pytest.fixture
+def break_calendar(client):
+    return lambda: put(client, WORK, CUT_OFF)
+
+
+def test_unread_time_is_booked_only_without_if_free(book, break_calendar):
+    break_calendar()
+
+    rejected = book("1", hour(10))
+
+    assert_problem(rejected, 409, "ann@example.org is not free at this time.", code="not-free")
+    assert rejected.json()["people"] == [ANN]
+    assert book("1", hour(10), if_free=False).status_code == 201
+
+
+def test_unread_time_is_no_conflict_for_a_booking_that_she_has(book, break_calendar):
+    book("1", hour(10, 12))
+    book("2", hour(14), BEN)
+    break_calendar()
+
+    assert book("1", hour(10, 12)).status_code == 200
+    assert book("1", hour(10, 11), buffer=15).status_code == 200
+    assert book("1", hour(10, 12)).status_code == 409
+    assert book("2", hour(14), ANN, BEN).status_code == 409
+
+
+def test_query_that_ignores_her_booking_has_only_its_time_free(api_request, book, break_calendar):
+    book("1", hour(10))
+    break_calendar()
+    start, end = minute("2030-01-07T10:00Z"), minute("2030-01-07T11:00Z")
+
+    query = {"emails": [ANN], "start": start - 60, "end": end + 60, "booking": "1"}
+    busy = api_request("POST", "/users/availability/query", query).json()["busy"]
+
+    assert busy == {ANN: [[start - 60, start], [end, end + 60]]}
+
+
+def test_poll_is_scheduled_in_unread_time_only_without_her(api_request, create_event, join, break_calendar):
+    poll = create_event(**MONDAY)
+    join(poll, "Ann")
+    join(poll, "Ben")
+    break_calendar()
+
+    rejected = api_request("PUT", f"{poll.path}/slot", hour(10) | {"if_free": True}, poll.key)
+
+    assert_problem(rejected, 409, "Ann is not free at this time.", code="not-free")
+    assert api_request("PUT", f"{poll.path}/slot", hour(10) | {"if_free": ["Ben"]}, poll.key).status_code == 200
