@@ -211,7 +211,9 @@ def sync_caldav(calendar: Calendar, user: User, start: int, end: int) -> Calenda
                 failed_urls.add(url)
                 del caldav_state.versions[url]  # so that it is fetched again
             else:
-                busy_times[url] = _to_remote_busy_times(result["busy"], result["unread_events"], result["appointments"])
+                fetched = _to_remote_busy_times(result["busy"], result["unread_events"], result["appointments"])
+                # A calendar that has arrived only in part may lack a series that is already known.
+                busy_times[url] = _add_busy_times(fetched, busy_times[url]) if url in errors else fetched
 
     caldav_json = dict(previous_state.caldav_state or {})  # it may have keys of a later release
     caldav_json.update(caldav_state.to_json())
@@ -380,6 +382,11 @@ def _to_remote_busy_times(
 ) -> RemoteBusyTimes:
     busy = _to_intervals(pairs)
     return RemoteBusyTimes(busy, unread_events, pack_with_uids(starmap(Appointment, appointments), busy))
+
+
+def _add_busy_times(fetched: RemoteBusyTimes, known: RemoteBusyTimes) -> RemoteBusyTimes:
+    appointments = [each for part in (fetched, known) for each in unpack_with_uids(part.packed_appointments, part.busy)]
+    return _to_remote_busy_times(merge([*fetched.busy, *known.busy]), fetched.unread_events, appointments)
 
 
 def _deserialize_errors(errors: Mapping[str, SerializedError]) -> dict[str, SyncError]:

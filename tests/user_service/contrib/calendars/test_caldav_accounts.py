@@ -194,6 +194,24 @@ def test_calendar_with_its_own_url_fails_and_keeps_its_times_until_it_returns(cl
     assert (sync_again(client)["state"], busy(client), get_warnings(client)) == ("ok", busy_in("team"), set())
 
 
+def test_mistyped_url_below_her_home_does_not_sync_her_default_calendars(client, server):
+    client.delete(WORK)
+    put(client, WORK, server.build_account() | {"url": server.get_url("sprot")})
+
+    work = sync_again(client)
+
+    assert (work["state"], work["reason"], busy(client)) == ("failing", "127.0.0.1 has nothing at this address.", [])
+
+
+def test_selection_survives_a_mistyped_user_name(client, server):
+    for username, state in (("anm", "refused"), (USERNAME, "ok")):
+        form = {"add": "caldav", "name": "work", "may_replace": "on"} | server.build_account() | {"username": username}
+        assert Client().post(PAGE, form).status_code == 302
+        assert sync_again(client)["state"] == state
+
+    assert busy(client) == busy_in("own", "team")
+
+
 def test_all_day_event_of_an_unchanged_calendar_follows_a_new_time_zone(client, server):
     server.put("own", "2", f"DTSTART;VALUE=DATE:{NINE + timedelta(days=5):%Y%m%d}")
     sync_again(client)

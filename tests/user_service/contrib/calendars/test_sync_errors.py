@@ -498,7 +498,7 @@ def test_user_selects_which_caldav_calendars_are_synced(client: APIClient, dav: 
     [
         ({"password": "revoked"}, True),
         ({}, True),
-        ({"username": "lee"}, False),
+        ({"username": "lee"}, True),
         ({"calendars": ["/ann/gone/"]}, False),
         ({"calendars": ["http://["]}, False),
     ],
@@ -591,8 +591,8 @@ def test_rdate_query_without_a_response_is_reported_and_repeated(client, series_
     assert (busy(client), get_warnings(client)) == ([interval(0, 1), interval(240, 241)], set())
 
 
-@pytest.mark.parametrize(("status", "is_repeated"), [(403, False), (501, False), (429, True), (503, True)])
-def test_rejected_rdate_query_is_not_reported_but_repeated_after_an_outage(client, series_dav, status, is_repeated):
+@pytest.mark.parametrize("status", [403, 501])
+def test_rejected_rdate_query_is_neither_reported_nor_repeated(client, series_dav, status):
     series_dav.rdate_query = respond_with(b"", f"{status} Oops")
     sync_due()
     assert (busy(client), get_warnings(client)) == ([interval(0, 1)], set())
@@ -600,7 +600,21 @@ def test_rejected_rdate_query_is_not_reported_but_repeated_after_an_outage(clien
     series_dav.rdate_query = series_dav.working_rdate_query
     sync_again(client)
 
-    assert (interval(240, 241) in busy(client)) == is_repeated
+    assert busy(client) == [interval(0, 1)]
+
+
+@pytest.mark.parametrize("status", [200, 429, 503])
+def test_failed_rdate_query_keeps_a_known_series_until_it_succeeds(client, series_dav, status):
+    sync_due()
+    series_dav.listed["work"] = response("/ann/work/", properties(displayname("work"), version="2"))
+    series_dav.rdate_query = respond_with(b"", f"{status} Oops")
+
+    for _ in range(2):
+        assert [item["name"] for item in sync_again(client)["missing"]] == ["Work"]
+        assert (busy(client), get_warnings(client)) == ([interval(0, 1), interval(240, 241)], {"partial"})
+
+    series_dav.rdate_query = multistatus()  # the series was deleted
+    assert (sync_again(client)["missing"], busy(client)) == ([], [interval(0, 1)])
 
 
 def test_event_that_a_caldav_server_cannot_send_does_not_affect_the_others(client: APIClient, dav: DAV) -> None:

@@ -119,10 +119,10 @@ def select_calendars(email: str, name: str, ids: Collection[str]) -> None:
 
 
 def get_selection_to_keep(email: str, name: str, credentials: CalendarCredentials) -> list[str]:
-    """Return the selected calendars of a stored CalDAV account, if `credentials` have its host and user name.
+    """Return the selected calendars of a stored CalDAV account, if `credentials` have its host.
 
-    The result is empty for another account, for the URL of one calendar in the same collection as a selected one, and
-    if the server has none of the selected ones any more. Raise UnknownUser.
+    The user name does not matter, because it may be mistyped. The result is empty for the URL of one calendar in the
+    same collection as a selected one, and if the server has none of the selected ones any more. Raise UnknownUser.
     """
     try:
         user, calendar = store.get_calendar(email, name, (CalendarKind.CALDAV,))
@@ -133,5 +133,5 @@ def get_selection_to_keep(email: str, name: str, credentials: CalendarCredential
     except (UnknownCalendar, SyncError, ValueError):  # a PUT can select a malformed URL
         return []
     is_one_calendar = posixpath.dirname(normalize_path(url)) in homes
-    is_same_account = urlsplit(url).hostname == calendar.host and credentials["username"] == stored["username"]
-    return selection if is_same_account and not (is_one_calendar or calendar.has_reason(SELECTION_GONE)) else []
+    is_same_host = urlsplit(url).hostname == calendar.host
+    return selection if is_same_host and not (is_one_calendar or calendar.has_reason(SELECTION_GONE)) else []

@@ -7,7 +7,7 @@ import hashlib
 import re
 import time
 from collections.abc import Collection, Mapping
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from typing import Any, Self, TypedDict
 
 import orjson
@@ -23,7 +23,6 @@ from user_service.contrib.calendars.sandbox.clients.caldav_discovery import (
     list_calendars,
 )
 from user_service.contrib.calendars.sandbox.clients.caldav_events import (
-    UNREAD_SERIES,
     fetch_calendar,
     fetch_missed_series,
     is_matched_by_recurrence,
@@ -42,7 +41,6 @@ from user_service.contrib.calendars.sandbox.exceptions import (
     RetryableSyncError,
     SerializedError,
     SyncError,
-    TransientSyncError,
     UserActionRequired,
 )
 
@@ -93,17 +91,22 @@ class AccountState:
             "is_calendar": self.location.is_calendar,
             "addresses": self.location.emails,
             "others": self.location.shared_urls,
+            "is_verified": True,
         }
 
     @classmethod
     def from_json(cls, data: Mapping[str, Any]) -> Self:
         """Raise KeyError for an empty state, or one of an earlier release that lacks a required key."""
+        location = Location(data["urls"], data["is_calendar"], data["addresses"], data["others"])
+        if not data.get("is_verified"):
+            # Up to 1.25, these URLs could be those of a redirect's host, which must not get the password.
+            location = location.without_urls()
         return cls(
             account_hash=data["account"],
             versions=data["seen"],
             resume_url=data.get("next", ""),
             expands_recurrences=data.get("knows_rules", False),
-            location=Location(data["urls"], data["is_calendar"], data["addresses"], data["others"]),
+            location=location,
         )
 
 
@@ -158,7 +161,7 @@ def fetch_account(
     downloader.fetch_changed(selected)
     if not all(map(fetcher.trusts, location.urls + location.shared_urls)):
         # A redirect has led there. The next sync must discover it again, because stored URLs get the password.
-        location = replace(location, urls=[], shared_urls=[])
+        location = location.without_urls()
     new_state = AccountState(
         account_hash=account_hash,
         versions=downloader.versions,
@@ -247,16 +250,13 @@ class _AccountDownloader:
         return events
 
     def _add_missed_series(self, url: str, events: dict[str, bytes], rule_property: str) -> None:
-        """Add to `events`, which count even if this fails. After a temporary failure, the next sync tries again."""
+        """Add to `events`, which count even if this fails. After a failure, the next sync tries again."""
         try:
             events.update(fetch_missed_series(self._fetcher, url, events, rule_property))
         except RetryableSyncError as exc:
-            if rule_property == "RRULE":
-                events.update(UNREAD_SERIES)
-            if isinstance(exc, NoResponse | TransientSyncError):
-                self._leave_unfinished(url)
-            if isinstance(exc, NoResponse):  # a server that rejects the query may always do so, which nobody can mend
-                self.errors[url] = exc.serialize()
+            self.errors[url] = exc.serialize()
+            self._leave_unfinished(url)
+            if isinstance(exc, NoResponse):
                 self._has_unanswered_query = True
 
     def _leave_unfinished(self, url: str) -> None:

@@ -1,8 +1,8 @@
 """CalDAV discovery: finds a user's calendar homes (RFC 6764, section 6), and lists the calendars in them."""
 
 from collections.abc import Collection, Iterator
-from dataclasses import dataclass, field
-from typing import NamedTuple
+from dataclasses import dataclass, field, replace
+from typing import NamedTuple, Self
 from urllib.parse import unquote, urljoin
 
 from user_service.contrib.calendars.sandbox.clients import webdav
@@ -54,6 +54,14 @@ class Location:
     emails: list[str] = field(default_factory=list)
     shared_urls: list[str] = field(default_factory=list)
 
+    def without_urls(self) -> Self:
+        """Return a location that has to be discovered again."""
+        return replace(self, urls=[], shared_urls=[])
+
+    def is_above(self, url: str) -> bool:
+        """Return whether a URL is below one of the homes."""
+        return any(normalize_path(url).startswith(f"{normalize_path(home)}/") for home in self.urls + self.shared_urls)
+
 
 class RemoteCalendar(NamedTuple):
     """A calendar collection, and whether it is synced."""
@@ -65,7 +73,11 @@ class RemoteCalendar(NamedTuple):
 def discover_locations(fetcher: Fetcher, url: str, previous: Location | None) -> Iterator[Location]:
     """Yield candidate locations: the previous one, then those discovered from `url` (RFC 6764, section 6).
 
-    A single calendar can move, but is never replaced by a home, whose calendars the user has not asked for.
+    A single calendar can move, but is never replaced by a home, whose calendars the user has not asked for. For the
+    same reason, a `url` below a home has to exist.
+
+    Raises:
+        SyncError: A request failed, or `url` is below a home and was not found.
     """
     if previous:
         for home in previous.urls + previous.shared_urls:
@@ -74,10 +86,13 @@ def discover_locations(fetcher: Fetcher, url: str, previous: Location | None) ->
 
     candidates = [urljoin(url, WELL_KNOWN_PATH), urljoin(url, "/")]
     was_calendar = previous is not None and previous.is_calendar
-    if url not in candidates:
+    has_own_path = url not in candidates
+    if has_own_path:
         # After a redirect to another host, no URL is stored, and any candidate may have led there.
         candidates = [url] if previous and previous.urls and was_calendar else [url, *candidates]
     for location in _discover_from(fetcher, candidates):
+        if has_own_path and not location.is_calendar and location.is_above(url):
+            _propfind(fetcher, url, 0, _PROPFIND_RESOURCE)  # raises unless it exists
         if location.is_calendar or not was_calendar:
             yield location
 

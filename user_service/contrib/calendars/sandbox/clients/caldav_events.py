@@ -2,6 +2,7 @@
 
 import re
 from collections.abc import Collection
+from functools import partial
 from http import HTTPStatus
 from urllib.parse import urlsplit
 from xml.sax.saxutils import escape
@@ -36,8 +37,6 @@ _MULTIGET = f"<C:calendar-multiget {NAMESPACES}><prop><C:calendar-data/></prop>{
 
 # A placeholder for an event that the server lists but does not send. The parser counts it as unread.
 _UNREADABLE_EVENT = b"BEGIN:VCALENDAR\r\nBEGIN:VEVENT\r\nEND:VEVENT\r\nEND:VCALENDAR\r\n"
-# Stands in for the series that a failed query would have found. No real event has this path.
-UNREAD_SERIES = {"": _UNREADABLE_EVENT}
 _VTIMEZONE = re.compile(rb"^BEGIN:VTIMEZONE.*?(?:^END:VTIMEZONE|\Z)", re.DOTALL | re.MULTILINE)
 _START_OR_END_DATE = re.compile(rb"^DT(?:START|END)\b.*?:(\d{8})", re.MULTILINE)
 
@@ -82,13 +81,14 @@ def fetch_missed_series(fetcher: Fetcher, url: str, fetched: Collection[str], ru
     if url in fetched:  # `fetch_calendar` returned a VFREEBUSY, not events
         return {}
     remaining_bytes = fetcher.remaining_bytes  # this workaround must not use up the budget of other calendars
+    probe = partial(_query_events, fetcher, url, ignored_statuses=_UNSUPPORTED_QUERY_STATUSES)
     try:
         query = _CALENDAR_QUERY.format(prop="<getetag/>", filter=f'<C:prop-filter name="{rule_property}"/>')
-        paths = set(_query_events(fetcher, url, query, ignored_statuses=_UNSUPPORTED_QUERY_STATUSES))
+        paths = set(probe(query))
         if rule_property == "RRULE" and not fetched and not paths:
             # No query has matched anything, so queries may be broken. List all events with PROPFIND instead.
-            paths = set(_query_events(fetcher, url, _PROPFIND_MEMBERS, "PROPFIND"))
-            if paths and _query_events(fetcher, url, _CALENDAR_QUERY.format(prop="<getetag/>", filter="")):
+            paths = set(probe(_PROPFIND_MEMBERS, "PROPFIND"))
+            if paths and probe(_CALENDAR_QUERY.format(prop="<getetag/>", filter="")):
                 return {}  # queries work, so all events are outside the window
         return _multiget_events(fetcher, url, sorted(paths.difference(fetched)))
     finally:

@@ -397,14 +397,25 @@ def test_archive_is_not_fetched(hostile: Hostile) -> None:
     assert b"multiget" not in b"".join(received.body for received in hostile.received)
 
 
-def test_failed_query_for_missed_series_only_counts_an_unread_event(hostile: Hostile) -> None:
-    for event, unread in (("BEGIN:VCALENDAR", 1), (SERIES, 0)):
-        for error_status, warnings in (("503 Oops", unread), ("403 Forbidden", 0), ("500 Oops", 0)):
+def test_failed_query_for_missed_series_is_an_error_unless_the_server_lacks_it(hostile: Hostile) -> None:
+    for event in ("BEGIN:VCALENDAR", SERIES):
+        for error_status, errors in (("503 Oops", 1), ("200 OK", 1), ("403 Forbidden", 0), ("500 Oops", 0)):
             hostile.routes["REPORT /dav/team/"] = respond_by_body(
                 hostile, prop_filter=respond_with(b"", error_status), calendar_query=respond_with_events(event)
             )
 
-            assert len(fetched_events(fetch(hostile.url))) == 1 + warnings
+            account = fetch(hostile.url)
+
+            assert (len(fetched_events(account)), len(account.errors)) == (1, errors)
+
+
+def test_empty_calendar_has_no_error_if_its_server_does_not_list_events(hostile: Hostile) -> None:
+    hostile.routes["REPORT /dav/team/"] = multistatus()
+    hostile.routes["PROPFIND /dav/team/"] = respond_with(b"", "405 Method Not Allowed")
+
+    account = fetch(hostile.url)
+
+    assert (fetched_events(account), account.errors) == ([], {})
 
 
 def fetch_in_process(url, state):
@@ -516,7 +527,7 @@ def test_slow_calendars_that_change_all_the_time_take_turns(hostile, monkeypatch
 
 @pytest.mark.parametrize(
     ("rdate_query", "expected"),
-    [(multistatus(), ["b", "", ""]), (respond_with(b"", "503 Oops"), ["b", "a", "b"])],
+    [(multistatus(), ["b", "", ""]), (respond_with(b"", "503 Oops"), ["ab", "ab", "ab"])],
     ids=["working", "outage"],
 )
 def test_large_calendars_take_turns(hostile, monkeypatch, rdate_query, expected):
@@ -544,11 +555,11 @@ def test_calendar_is_fetched_again_after_its_rrule_query_has_failed(hostile, fai
 
     second = fetch_in_process(hostile.url, first["state"])
 
-    assert [list(result["event_counts"].values()) for result in (first, second)] == [[2], [1]]
+    assert [(len(result["event_counts"]), len(result["errors"])) for result in (first, second)] == [(1, 1), (1, 0)]
 
 
 def test_dropped_requests_are_repeated_once(hostile: Hostile) -> None:
-    """SOGo drops connections. A failed query for missed series would leave an unread event until the next sync."""
+    """SOGo drops connections. A failed query for missed series would leave the calendar missing until the next sync."""
     hostile.routes["PROPFIND /dav/"] = in_sequence(close_connection, hostile.routes["PROPFIND /dav/"])
     hostile.routes["REPORT /dav/team/"] = respond_by_body(
         hostile,
@@ -739,7 +750,9 @@ def test_server_error_fails(hostile: Hostile) -> None:
 def test_size_limit_covers_all_responses(hostile: Hostile) -> None:
     hostile.routes["PROPFIND /dav/"] = multistatus(*(collection(f"/dav/{number}/") for number in range(3)))
     for number in range(3):
-        hostile.routes[f"REPORT /dav/{number}/"] = respond_with_events("x" * (4 << 20))
+        hostile.routes[f"REPORT /dav/{number}/"] = respond_by_body(
+            hostile, time_range=respond_with_events("x" * (4 << 20))
+        )
 
     account = fetch(hostile.url)
     assert len(account.vevents) == 2
@@ -886,6 +899,38 @@ def test_single_calendar_behind_a_redirect_is_found_in_every_sync(hostile: Hosti
     other.routes["PROPFIND /dav/team/"] = multistatus(collection("/dav/team/"))
 
     assert is_unchanged(fetch(hostile.url, fetch(hostile.url).state))
+
+
+def as_stored_by_release_1_25(state, **changes):
+    return {key: value for key, value in state.items() if key != "is_verified"} | changes
+
+
+def test_host_of_a_redirect_that_release_1_25_has_stored_gets_no_password(hostile, other):
+    hostile.behave = redirect_to(f"{other.url}/")
+    stored = as_stored_by_release_1_25(fetch(hostile.url).state, urls=[f"{other.url}/dav/"])
+
+    assert is_unchanged(fetch(hostile.url, stored))
+    assert set(passwords(other)) == {False}
+
+
+def test_location_of_release_1_25_is_discovered_only_once_more(hostile):
+    rediscovered = fetch(hostile.url, as_stored_by_release_1_25(fetch(hostile.url).state))
+    hostile.received.clear()
+
+    assert is_unchanged(rediscovered)
+    assert is_unchanged(fetch(hostile.url, rediscovered.state))
+    assert hostile.requested == ["PROPFIND /dav/"]
+
+
+def test_single_calendar_of_release_1_25_that_is_gone_does_not_fall_back_to_the_home(hostile):
+    url = f"{hostile.url}/shared/team/"
+    hostile.routes["PROPFIND /shared/team/"] = multistatus(collection("/shared/team/"))
+    hostile.routes["REPORT /shared/team/"] = respond_with_events(SERIES)
+    stored = as_stored_by_release_1_25(fetch(url).state)
+    del hostile.routes["PROPFIND /shared/team/"]
+
+    with pytest.raises(RetryableSyncError, match="shows no calendars"):
+        fetch(url, stored)
 
 
 def test_private_address_is_rejected_without_a_request(hostile: Hostile, settings: Any) -> None:
