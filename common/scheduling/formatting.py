@@ -87,6 +87,8 @@ def format_attendees(emails: Iterable[str], names: Mapping[str, str]) -> str:
 
 def format_empty_reason(reason: EmptyReason, align: int | None = None) -> str:
     """Return why nothing was found. `align` is the alignment of start times, if the request has one."""
+    if reason.is_over:
+        return gettext("Nothing found: no time is left in this period.")
     message = _TOO_SHORT_WHEN_ALIGNED if reason.code == group.TOO_SHORT and align else _EMPTY_REASONS[reason.code]
     return gettext(message) % {"longest_minutes": reason.longest_minutes, "align": align}
 

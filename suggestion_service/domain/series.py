@@ -101,10 +101,13 @@ def _list_candidates(criteria: Criteria, window: Window) -> list[_Candidate]:
         cycle_day = _get_cycle_day(day_number, criteria.repeat)
         if cycle_day is not None:
             starts_by_series.setdefault((cycle_day, time_of_day), {}).setdefault(day_number, start)
-    candidates = [_Candidate(cycle_day, list(starts.values())) for (cycle_day, _), starts in starts_by_series.items()]
-    if criteria.first_meeting is not None:
-        return [candidate for candidate in candidates if criteria.first_meeting in candidate.starts]
-    return candidates
+    series_keys = list(starts_by_series)
+    if criteria.first_meeting is not None:  # it may have passed, so the window need not contain it
+        first = to_local(criteria.first_meeting, window.tz)
+        cycle_day = _get_cycle_day((first.date() - EPOCH.date()).days, criteria.repeat)
+        time_of_day = 0 if criteria.is_all_day else first.hour * 60 + first.minute
+        series_keys = [key for key in series_keys if key == (cycle_day, time_of_day)]
+    return [_Candidate(day, list(starts_by_series[day, time].values())) for day, time in series_keys]
 
 
 def _iter_local_starts(criteria: Criteria, window: Window) -> Iterator[tuple[int, int, int]]:

@@ -1,7 +1,9 @@
 """Shared data and helpers for the tests of availability queries and suggestions."""
 
 from collections.abc import Callable
+from datetime import UTC, datetime
 from typing import Any
+from zoneinfo import ZoneInfo
 
 import requests
 
@@ -12,6 +14,12 @@ SendQuery = Callable[..., Any]  # the fixtures `common` and `suggest`
 MONDAY = "2026-11-23"
 DAY = {"start": MONDAY, "end": "2026-11-24"}
 WEEK = {"start": MONDAY, "end": "2026-11-30"}
+
+
+def get_local_noon() -> datetime:
+    """Return the current time in a zone without DST in which it is between 12:00 and 13:00."""
+    now = datetime.now(UTC)
+    return now.astimezone(ZoneInfo(f"Etc/GMT{now.hour - 12:+}"))
 
 
 def list_common_intervals(result: Any) -> list[tuple[str, str]]:

@@ -32,7 +32,8 @@ class Cell(NamedTuple):
         level: The color, from 0 (nobody is available) to MAX_LEVEL (everyone is).
         text: The number of available attendees, with `+` if more are available for a part of the hour.
         anchor: The id of the page element that lists the attendees. Hours with the same attendees share one.
-        is_best: The hour ranks first: by the minutes in which the quorum is met, then by the available attendees.
+        is_best: The hour ranks first among those that are not past: by the minutes in which the quorum is met, then by
+            the available attendees.
         lacks_quorum: The hour has as many attendees as the best ones, but not those who are required.
     """
 
@@ -78,7 +79,9 @@ def build_cells(heatmap: Heatmap) -> Days:
     """Return the cells of each day, with labels in the active language."""
     query = heatmap.common_time.query
     tz, attendee_count = query.window.tz, len(heatmap.common_time.attendee_index.emails)
-    best_minutes, best_count = max((hour.quorum_minutes, hour.throughout.bit_count()) for hour in heatmap.hours)
+    upcoming = (hour for hour in heatmap.hours if hour.start >= heatmap.earliest_start)
+    ranks = ((hour.quorum_minutes, hour.throughout.bit_count()) for hour in upcoming)
+    best_minutes, best_count = max(ranks, default=(0, 0))
     has_best = bool(best_minutes or best_count)
     label = gettext("%(day)s %(start)s to %(end)s: %(free)s of %(people)s free")
     partly_label = gettext("%(day)s %(start)s to %(end)s: %(free)s of %(people)s free, %(partly)s for a part of it")
@@ -102,6 +105,7 @@ def build_cells(heatmap: Heatmap) -> Days:
                 "partly": partly_count,
             }
             details_key = _get_details_key(hour, include_names=query.include_names)
+            can_be_best = has_best and hour.start >= heatmap.earliest_start
             cell = Cell(
                 hour=hour,
                 start=start.replace(tzinfo=None),
@@ -109,7 +113,7 @@ def build_cells(heatmap: Heatmap) -> Days:
                 text=f"{free_count or ''}{'+' if partly_count else ''}",
                 label=(partly_label if partly_count else label) % label_values,
                 anchor=anchors.setdefault(details_key, f"who-{len(anchors)}"),
-                is_best=has_best and hour.quorum_minutes == best_minutes and free_count == best_count,
+                is_best=can_be_best and hour.quorum_minutes == best_minutes and free_count == best_count,
                 lacks_quorum=best_minutes > 0 and not hour.quorum_minutes and free_count >= best_count,
             )
             cells.append(cell)

@@ -36,7 +36,11 @@ class Hour(NamedTuple):
 
 
 class Heatmap(NamedTuple):
-    """The result of an availability query, and who is available in each hour of its window."""
+    """The result of an availability query, and who is available in each hour of its window.
+
+    Hours before the minute `earliest_start` are shown, but it is too late to recommend them.
+    """
 
     common_time: CommonTime
     hours: list[Hour]
+    earliest_start: int = 0

@@ -6,12 +6,12 @@ from itertools import chain, pairwise
 
 from availability_service.contrib.heatmap.models import Heatmap, Hour
 from availability_service.domain import iter_cell_starts
-from availability_service.services import find_common_time
+from availability_service.services import compute_meeting_window, find_common_time
 from common.domain.group import Quorum, Segment, meets_quorums
 from common.domain.intervals import Interval, get_utc_offsets
 from common.domain.window import Window
 from common.domain.yielding import yield_often
-from common.scheduling.models import AvailabilityQuery
+from common.scheduling.models import AvailabilityQuery, MeetingRequest
 
 
 def build_heatmap(query: AvailabilityQuery) -> Heatmap:
@@ -20,7 +20,8 @@ def build_heatmap(query: AvailabilityQuery) -> Heatmap:
     hours = split_into_hours(
         common_time.timeline, common_time.query.window, common_time.build_quorums(), common_time.event_hours
     )
-    return Heatmap(common_time, hours)
+    meeting_window = compute_meeting_window(common_time.query, common_time.event_hours, MeetingRequest())
+    return Heatmap(common_time, hours, earliest_start=meeting_window.start)
 
 
 def split_into_hours(

@@ -6,6 +6,7 @@ from dataclasses import replace
 from datetime import date
 from typing import Any, NamedTuple
 
+from django.utils import timezone
 from django.utils.translation import gettext
 
 from common.contrib.pages.summary import MeetingSummary
@@ -87,6 +88,7 @@ def build_result_context(form: FindForm, suggestions: Suggestions, visitor: Visi
         "start": to_local(window.start, window.tz),
         "end": to_local(window.end, window.tz),
         "last_day": to_local(window.end - 1, window.tz),
+        "is_past": timezones.from_epoch_minutes(window.end) <= timezone.now(),
         "ranges": [_build_range(form, suggestions, meeting, title, visitor) for meeting in suggestions.meetings],
         "series_list": [_build_series(form, suggestions, series, title, visitor) for series in suggestions.series],
         "reason": format_empty_reason(reason, criteria.align) if reason else "",

@@ -6,12 +6,10 @@ from typing import Any
 
 from django import forms
 from django.http import QueryDict
-from django.utils import timezone
-from django.utils.translation import gettext, gettext_lazy
+from django.utils.translation import gettext_lazy
 
 from common.api.fields import EVENT_ID_PATTERN, MAX_DURATION_MINUTES
 from common.contrib.pages.queries import AvailabilityQueryForm
-from common.domain.timezones import next_full_hour
 from common.domain.window import END_OF_LAST_YEAR
 from common.scheduling.models import AvailabilityQuery
 from common.web.formatting import format_duration
@@ -45,7 +43,7 @@ RESCHEDULE_FIELDS = ("reschedule", "current_start", "current_end", "current_date
 
 
 class FindForm(AvailabilityQueryForm):
-    """An availability query with the criteria for a meeting. Its window never starts in the past."""
+    """An availability query with the criteria for a meeting."""
 
     serializer_class = SuggestionRequestSerializer
 
@@ -144,11 +142,3 @@ class FindForm(AvailabilityQueryForm):
         if self.cleaned_data.get("repeat"):
             self.cleaned_data["prefer"] = "best"  # series have no other order
         super().clean()
-        if self.errors:
-            return
-        window = self.validated_data["window"]
-        start = max(window.start, next_full_hour(timezone.now(), window.tz))
-        if start < window.end:
-            self.validated_data["window"] = replace(window, start=start)
-        else:
-            self.add_error("last_day", gettext("That day is over. Choose another one."))

@@ -19,6 +19,7 @@ from tests.support import ical_parsers
 from tests.support.factories import ALWAYS, StoreUser, email, emails
 from tests.support.find_page import WEEK, page_text
 from tests.support.pages import find_loaded_urls, read_markup
+from tests.support.queries import get_local_noon
 from tests.support.servers import HOST, Service, free_port
 
 ANN, BOB, CYD = email("ann"), email("bob"), email("cyd")
@@ -341,14 +342,21 @@ def test_random_suggestions_stay_the_same_at_their_url(
     assert 'name="seed"' not in page.text
 
 
-def test_times_in_the_past_are_omitted(two_attendees: list[str], find: Find) -> None:
-    with time_machine.travel(datetime(2030, 1, 7, 9, 20, tzinfo=UTC), tick=False):
-        page = find(attendees=two_attendees, **WEEK)
-        assert [row[0] for row in rows(page)] == ["Mon 7 Jan, 11:00 to 12:00"]
-        assert "Mon 7 Jan – Sun 13 Jan 2030" in page_text(page)
+def test_past_hours_of_today_are_omitted(store_user: StoreUser, availability: Service, find: Find) -> None:
+    now = get_local_noon()
+    ann = store_user("ann", f"{now:%A} 09-11".lower(), f"{now:%A} 15-16".lower(), timezone=str(now.tzinfo))
+    today = {"attendees": ann, "start": now.date(), "timezone": now.tzinfo, "duration": 60}
 
-        over = find(400, attendees=two_attendees, **WEEK | {"start": "2030-01-01", "last_day": "2030-01-06"})
-        assert "That day is over. Choose another one." in over.text
+    assert [row[0] for row in rows(find(**today, last_day=now.date()))] == [f"{now:%a %-d %b}, 15:00 to 16:00"]
+    over = find(**today, end=now.replace(hour=11).isoformat())
+    assert f"1 hour · {now.tzinfo} Nothing found: no time is left in this period." in page_text(over)
+
+
+def test_times_of_past_days_cannot_be_booked(two_attendees: list[str], find: Find) -> None:
+    page = find(attendees=two_attendees, **WEEK | {"start": "2026-11-23", "last_day": "2026-11-29"})
+
+    assert "Mon 23 Nov, between 10:00 and 12:00 Both can come This time has passed." in page_text(page)
+    assert links(page, "Book") == links(page, "Add to my calendar") == []
 
 
 def test_errors_are_shown_at_their_fields_and_input_is_kept() -> None:
