@@ -2,7 +2,10 @@
 
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Iterator, Sequence
+from fractions import Fraction
+from functools import reduce
 from math import isqrt
+from operator import and_
 from typing import NamedTuple
 
 from common.domain.attendance import attendance_by_start
@@ -30,6 +33,18 @@ class _Candidate(NamedTuple):
     starts: list[int]
 
 
+class _Absences(NamedTuple):
+    """How often the required attendees miss a series.
+
+    Attributes:
+        squared_shares: The sum of each one's squared share of missed occurrences.
+        never_present: How many of them miss every occurrence.
+    """
+
+    squared_shares: Fraction
+    never_present: int
+
+
 class _AttendanceRank(NamedTuple):
     """The main criteria for a series, in order of importance. Lower is better.
 
@@ -37,7 +52,8 @@ class _AttendanceRank(NamedTuple):
 
     Attributes:
         required_absences: The root mean square of the share of occurrences that each required attendee misses, from
-            0 to _ABSENCE_LEVELS.
+            0 to _ABSENCE_LEVELS. It leaves out as many attendees as never come to the best attended series, because
+            their absence would dwarf the differences among the others.
         mean_if_needed: The average number of attendees per occurrence for whom the time is only "if needed".
     """
 
@@ -70,14 +86,20 @@ def find_series(common_time: CommonTime, criteria: Criteria) -> list[SeriesSugge
     ]
     evaluator = _SeriesEvaluator(common_time, criteria.duration, occurrences)
 
+    possible = [
+        (candidate, series, evaluator.count_absences(series))
+        for candidate in yield_often(candidates)
+        if (series := evaluator.build_series(candidate.starts))
+    ]
+    if not possible:
+        return []
+    fewest_absences = min(absences for _, _, absences in possible)
+
     best_ranks: dict[int, _Rank] = {}
     best_series: dict[int, SeriesSuggestion] = {}
-    for cycle_day, starts in yield_often(candidates):
-        series = evaluator.build_series(starts)
-        if series is None:
-            continue
+    for (cycle_day, starts), series, absences in yield_often(possible):
         best_rank = best_ranks.get(cycle_day)
-        attendance_rank = evaluator.rank_attendance(series)
+        attendance_rank = evaluator.rank_attendance(series, absences, left_out=fewest_absences.never_present)
         if best_rank and attendance_rank > best_rank.attendance:
             continue  # saves computing the rest of the rank
         rank = evaluator.rank(series, attendance_rank, first_start=starts[0])
@@ -180,10 +202,15 @@ class _SeriesEvaluator:
         """Return how many attendees can attend the occurrence at `start` only if needed."""
         return (self.attendance[start].present & ~self._preferred[start].present).bit_count()
 
-    def rank_attendance(self, series: SeriesSuggestion) -> _AttendanceRank:
+    def count_absences(self, series: SeriesSuggestion) -> _Absences:
+        absent_sets = [absent & self._required for absent in self._list_absent(series)]
+        squared_shares = Fraction(_sum_squared_absences(absent_sets), len(absent_sets) ** 2)
+        return _Absences(squared_shares, never_present=reduce(and_, absent_sets).bit_count())
+
+    def rank_attendance(self, series: SeriesSuggestion, absences: _Absences, left_out: int) -> _AttendanceRank:
         count = len(series.meetings) + len(series.skipped)
-        squares = _sum_squared_absences(absent & self._required for absent in self._list_absent(series))
-        required_absences = isqrt(_ABSENCE_LEVELS**2 * squares // (self._required.bit_count() * count**2))
+        mean_square = (absences.squared_shares - left_out) / (self._required.bit_count() - left_out)
+        required_absences = isqrt(int(_ABSENCE_LEVELS**2 * mean_square))
         if_needed = sum(self.count_if_needed(meeting.start) for meeting in series.meetings)
         return _AttendanceRank(required_absences, if_needed / count)
 

@@ -16,6 +16,7 @@ from common.domain.timezones import get_timezone
 from common.domain.window import Window
 from suggestion_service.domain.selection import find_candidates
 from suggestion_service.models import Criteria
+from tests.support.commands import call
 from tests.support.factories import StoreUser, email
 from tests.support.servers import Service
 
@@ -94,6 +95,46 @@ def test_same_room_serves_all_dates_of_a_series(send_query: Any, users: Service,
         email("big"): ["2026-12-07"],
         email("red"): ["2026-11-23", "2026-11-30", "2026-12-07"],
     }
+
+
+@pytest.fixture
+def five_and_rooms(store_user: StoreUser, users: Service, availability: Service) -> dict[str, Any]:
+    """Return a query for twelve Mondays. A room is always free at 19:00, but at 18:00 it is taken once."""
+    rooms = [store_user("hall", "monday 18-20"), store_user("shed")]
+    late = {"intervals": [{"start": "19:00", "end": "20:00"}]}
+    requests.put(f"{users.url}/users/{rooms[0]}/overrides/2030-01-14", json=late, timeout=30).raise_for_status()
+    people = [store_user(f"p{number}", "monday 18-20") for number in range(5)]
+    window = {"start": "2030-01-07", "end": "2030-04-01"}
+    return {"attendees": people, "pools": [{"attendees": rooms}], "repeat": "weekly", "align": 60, **window}
+
+
+@pytest.mark.parametrize("hours", [(), ("monday 03-04",)], ids=["never free", "only free alone"])
+def test_someone_who_can_never_come_does_not_change_the_best_series(client, five_and_rooms, store_user, hours):
+    five_and_rooms["pools"][0]["attendees"].append(store_user("booth", "monday 03-04"))
+    six = five_and_rooms | {"attendees": [*five_and_rooms["attendees"], store_user("fay", *hours)]}
+
+    for query in (five_and_rooms, six):
+        [best] = client.post("/suggestions", query, format="json").json()["suggestions"]
+        assert (best["start"], best["meetings_count"]) == ("2030-01-07T19:00:00+00:00", 12)
+
+
+def test_command_does_not_report_unused_pool_members_as_absent(five_and_rooms):
+    options = ["--repeat", "weekly", "--start", "2030-01-07", "--end", "2030-04-01"]
+
+    output = call("suggest", *five_and_rooms["attendees"], "--pool", email("hall"), email("shed"), *options)
+
+    assert output.out.splitlines()[1:] == ["  Everyone can come each time.", f"  From the pools: {email('hall')}"]
+
+
+def test_command_does_not_say_everyone_if_an_optional_attendee_is_absent(five_and_rooms):
+    options = ["--repeat", "weekly", "--start", "2030-01-07", "--end", "2030-04-01"]
+
+    output = call("suggest", *five_and_rooms["attendees"], "--optional-attendees", email("shed"), *options)
+
+    assert output.out.splitlines()[1:] == [
+        "  Everyone who must come is free each time.",
+        f"  {email('shed')} can never come.",
+    ]
 
 
 def test_pools_alone_are_a_group(send_query: Any) -> None:

@@ -3,6 +3,7 @@
 from collections import defaultdict
 from collections.abc import Sequence
 from datetime import date, datetime, timedelta
+from fractions import Fraction
 from math import floor, sqrt
 from zoneinfo import ZoneInfo
 
@@ -86,7 +87,7 @@ def search(
         local = local_time(start, window.tz).replace(second=0)  # Monrovia was 44 minutes and 30 seconds behind
         if (local.hour * 60 + local.minute) % align == 0 and (key := day_key(local, repeat)):
             series[key, local.time()].setdefault(local.date(), start)
-    ranked = defaultdict(list)
+    possible = []
     for (key, _), dates in series.items():
         coming = {
             start: frozenset.intersection(*free[start - window.start : start - window.start + duration])
@@ -101,10 +102,14 @@ def search(
         for start, present in held.items():
             for zone, minutes in inconvenience(start, [zones_by_email[email] for email in present], duration).items():
                 worst_inconvenience[zone] += minutes
-        share = floor(50 * sqrt(squares / len(attendees)) / count + 1e-9)
-        ranked[key].append(
-            (share, max(worst_inconvenience.values()) / count, squares / count**2, min(held), min(coming))
-        )
+        never_present = len(attendees) - len(frozenset.union(*held.values()))
+        rank = (max(worst_inconvenience.values()) / count, squares / count**2, min(held), min(coming))
+        possible.append((Fraction(squares, count**2), never_present, key, rank))
+    _, left_out = min((item[:2] for item in possible), default=(0, 0))
+    ranked = defaultdict(list)
+    for squared_shares, _, key, rank in possible:
+        share = floor(50 * sqrt((squared_shares - left_out) / (len(attendees) - left_out)) + 1e-9)
+        ranked[key].append((share, *rank))
     best = sorted(min(item, key=lambda rank: (*rank[:3], rank[4])) for item in ranked.values())
     return sorted(rank[3] for rank in best)
 
