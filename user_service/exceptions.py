@@ -4,6 +4,7 @@ from datetime import date
 from http import HTTPStatus
 
 from django.utils.translation import gettext, gettext_lazy
+from rest_framework.exceptions import PermissionDenied
 
 from common.api.exceptions import APIProblem, Conflict, ServiceUnavailable, format_names
 from user_service.models import MAX_OVERRIDES
@@ -17,6 +18,14 @@ class UnknownUser(APIProblem):
 
     def __init__(self, email: str) -> None:
         super().__init__(gettext("There is no user with the email %(email)s.") % {"email": email})
+
+
+class SignUpDisabled(PermissionDenied):
+    """The caller has an account at the OpenID provider, but no user, and may not sign up."""
+
+    def __init__(self, email: str | None) -> None:
+        message = gettext("There is no user with the email %(email)s. Ask your administrator to add you.")
+        super().__init__(message % {"email": email})
 
 
 class UnknownOverride(APIProblem):

@@ -55,7 +55,7 @@ def system(
     env = {"ACCESS": "token", "USER_SERVICE_PORT": str(port), "WEB_CONCURRENCY": "1"}
     if provider:
         client = {"OIDC_CLIENT_ID": provider.client_id, "OIDC_AUDIENCE": provider.audience}
-        env |= {"OIDC_ISSUER": provider.issuer} | client
+        env |= {"OIDC_ISSUER": provider.issuer, "SIGN_UP": "true"} | client
     with System(DATA_DIR=str(tmp_path_factory.mktemp("data")), **env) as running:
         running.urls = {name: url.replace(ADDRESS, HOST) for name, url in running.urls.items()}
         running.users, running.availability, running.suggestions = running.urls.values()

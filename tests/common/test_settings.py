@@ -26,7 +26,7 @@ from tests.support.service_settings import evaluate_settings
         ("user_service", "REDIS_SECONDS", "7", 7),
         ("user_service", "REDIS_SENTINEL_PASSWORD", "secret", "secret"),
         ("user_service", "SHARING", "nobody", "nobody"),
-        ("user_service", "SIGN_UP", "false", False),
+        ("user_service", "SIGN_UP", "true", True),
         ("availability_service", "HEALTH_SECONDS", "7", 7),
         ("availability_service", "USER_SERVICE_SECONDS", "7", 7),
         ("suggestion_service", "AVAILABILITY_SERVICE_SECONDS", "7", 7),

@@ -124,6 +124,7 @@ def test_an_account_stays_the_same_person_and_another_needs_permission(service: 
 def test_the_next_visitor_of_a_device_must_enter_a_password(
     service: Service, provider: RealProvider, open_page: Open
 ) -> None:
+    store("first@example.org", "second@example.org")
     page = log_in(open_page(f"{service.url}/login"), "first@example.org")
     assert get_logged_in_email(page) == "first@example.org"
     page.goto(f"{service.url}/login")
@@ -145,6 +146,9 @@ def test_each_login_error_names_the_remedy(service: Service, open_page: Open) ->
     page = log_in(open_page(f"{service.url}/login"), "unverified@example.org")
     expect(page.get_by_role("alert")).to_contain_text("Verify it there and log in again.")
 
+    log_in(page, "outsider@example.org")
+    expect(page.get_by_role("alert")).to_contain_text("Ask your administrator to add you.")
+
     log_in(page, EVE, button="Cancel")
     expect(page.get_by_role("alert")).to_contain_text("The login was canceled")
 
@@ -153,6 +157,7 @@ def test_each_login_error_names_the_remedy(service: Service, open_page: Open) ->
 def test_tokens_work_without_the_provider_and_with_new_keys_under_old_ids(
     service: Service, provider: RealProvider, open_page: Open
 ) -> None:
+    store(EVE)
     tokens = [provider.fetch_client_token(algorithm) for algorithm in ("RS256", "ES256", "EdDSA")]
     for token in tokens:
         assert fetch_token_identity(service, token).json() == {

@@ -134,6 +134,11 @@ class Caller:
         """The caller's scopes in their standard order, without those that only a later release knows."""
         return tuple(scope for scope in ALL_SCOPES if scope in self.scopes)
 
+    @property
+    def is_outsider(self) -> bool:
+        """Whether the OpenID provider knows this person, who has no user, may not sign up, and so has no scopes."""
+        return self.is_provider_verified and not self.scopes
+
     def has_scope(self, scope: str) -> bool:
         """Return whether the caller has a scope, or one that includes it: `users:write` includes `bookings`."""
         return scope in self.scopes or (scope == Scope.BOOKINGS and Scope.WRITE_USERS in self.scopes)

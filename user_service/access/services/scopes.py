@@ -10,6 +10,7 @@ from common.api import authentication
 from common.audit import add_request_object
 from user_service.access.models import Caller, Scope
 from user_service.audit import look_up_user
+from user_service.exceptions import SignUpDisabled
 
 SCOPE_DESCRIPTIONS: dict[str, str] = {
     Scope.SELF.value: gettext_noop("Your own record, week, overrides, calendars, sharing and tokens."),
@@ -34,6 +35,7 @@ def require_any_scope(caller: Caller, scopes: Collection[str], owner: str | None
     """
     if not scopes:
         return
+    reject_outsider(caller)
     accepts_self = Scope.SELF in scopes
     # Without an owner, an endpoint that accepts `self` is about the caller's own data, such as their tokens.
     is_about_caller = accepts_self if owner is None else owner == caller.email
@@ -50,6 +52,11 @@ def require_any_scope(caller: Caller, scopes: Collection[str], owner: str | None
         authentication.acts_on_other_user.set(True)
         if owner is not None and not settings.IS_OPEN:  # with ACCESS=open, requests have no audit log
             add_request_object(look_up_user(owner))  # before the view runs, because it may delete the user
+
+
+def reject_outsider(caller: Caller) -> None:
+    if caller.is_outsider:
+        raise SignUpDisabled(caller.email)
 
 
 def validate_grant(caller: Caller, scopes: Collection[str]) -> None:

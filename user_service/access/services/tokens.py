@@ -15,6 +15,7 @@ from common import audit
 from common.api import authentication
 from user_service.access.crypto import generate_secret, hash_secret, is_well_formed
 from user_service.access.models import Caller, CallerProfile, IssuedToken, Token
+from user_service.access.services.scopes import reject_outsider
 from user_service.audit import identify_token, identify_user, look_up_user
 from user_service.exceptions import UnknownToken, UnknownUser
 from user_service.models import User
@@ -65,12 +66,13 @@ def issue_token(
 
 
 def start_session(caller: Caller, secret: str = "") -> IssuedToken:
-    """Create a session with the email and the scopes of a caller, or raise TooManyTokens.
+    """Create a session with the email and the scopes of a caller. Raise SignUpDisabled or TooManyTokens.
 
     It expires with the caller's token at the latest. If that is a W2Meet token, pass its secret, so that revoking it
     ends the session too.
     """
     assert caller.email is not None, "a program cannot log in"
+    reject_outsider(caller)
     parent = caller.token
     session = _create_token(
         days=SESSION_DAYS,
@@ -196,7 +198,7 @@ def _is_valid_for(token: Token, user: User | None) -> bool:
     if not token.is_provider_verified:
         return user is not None and user.id == token.user_id
     if user is None:
-        return True  # the caller has yet to sign up
+        return bool(settings.SIGN_UP)
     if user.accounts and token.account not in user.accounts:
         # The user has moved to an email with which someone else had logged in, or the session is from release 1.4 or
         # earlier, which admitted any account with this email.

@@ -12,6 +12,7 @@ from rest_framework.exceptions import APIException, PermissionDenied
 
 from common.api.exceptions import DeniedForEveryAccount
 from user_service.access.models import Caller, Scope
+from user_service.access.services.scopes import reject_outsider
 from user_service.access.services.tokens import enforce_rate_limit
 from user_service.contrib.events.exceptions import KeyRequired
 from user_service.contrib.events.identifiers import NO_KEY, hash_key
@@ -184,5 +185,7 @@ def check_can_create(caller: Caller | None) -> None:
     """Raise KeyRequired or PermissionDenied unless the EVENTS setting lets the caller create an event."""
     if settings.EVENTS == "nobody":
         raise DeniedForEveryAccount(gettext("Creating polls and meetings is disabled: EVENTS=nobody."))
-    if settings.EVENTS == "users" and caller is None:
-        raise KeyRequired("Log in to create an event, or send Authorization: Bearer TOKEN.")
+    if settings.EVENTS == "users":
+        if caller is None:
+            raise KeyRequired("Log in to create an event, or send Authorization: Bearer TOKEN.")
+        reject_outsider(caller)

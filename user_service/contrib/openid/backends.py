@@ -43,6 +43,8 @@ def authenticate_claims(claims: Claims) -> Caller:
     scopes = claims.scopes & SCOPE_DESCRIPTIONS.keys()
     if email is None:  # a machine client has no user of its own, and gets no default scopes
         scopes -= {Scope.SELF}
+    elif user is None and not settings.SIGN_UP:
+        scopes = frozenset()
     elif not scopes:
         scopes = frozenset(DEFAULT_SCOPES)
     return Caller(

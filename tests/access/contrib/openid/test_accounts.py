@@ -104,7 +104,8 @@ def test_one_account_is_linked_per_issuer_and_audience(create_user: Callable[...
     assert users.get(ANN).accounts == (A, B)
 
 
-def test_the_user_who_signs_up_keeps_the_account(api_request: APIRequest) -> None:
+def test_the_user_who_signs_up_keeps_the_account(api_request: APIRequest, settings: Any) -> None:
+    settings.SIGN_UP = True
     session = start_session(log_in(A, ANN)).secret
     assert api_request("POST", "/users", session, {"email": ANN, "name": "Ann"}).status_code == 201
 
@@ -113,8 +114,9 @@ def test_the_user_who_signs_up_keeps_the_account(api_request: APIRequest) -> Non
         log_in(OTHER_A, ANN)
 
 
-def test_a_session_without_an_account_ends_with_the_next_login(create_user: Callable[..., None]) -> None:
+def test_a_session_without_an_account_ends_with_the_next_login(create_user: Callable[..., None], settings: Any) -> None:
     """Releases up to 1.4 let every account with the email log in, and did not store which one it was."""
+    settings.SIGN_UP = True
     create_user(ANN)
     earlier = start_session(replace(log_in(A, BOB), email=ANN, account="")).secret
     assert authenticate_token(earlier).email == ANN
@@ -199,7 +201,8 @@ def test_allowing_a_linked_account_changes_nothing(create_user: Callable[..., No
     assert users.get(ANN).accounts == (A,)
 
 
-def test_sign_up_in_a_session_without_an_account_links_none(api_request: APIRequest) -> None:
+def test_sign_up_in_a_session_without_an_account_links_none(api_request: APIRequest, settings: Any) -> None:
+    settings.SIGN_UP = True
     session = start_session(replace(log_in(A, ANN), account=""))  # as early releases stored it
 
     api_request("POST", "/users", session.secret, {"email": ANN, "name": "Ann"})

@@ -94,7 +94,8 @@ def log_in_at_provider(email: str) -> str:
 
 
 @pytest.mark.parametrize("page", [None, "/week"])
-def test_session_continues_after_signing_up(api_request: APIRequest, page: str | None) -> None:
+def test_session_continues_after_signing_up(api_request: APIRequest, page: str | None, settings: Any) -> None:
+    settings.SIGN_UP = True
     session = log_in_at_provider(ANN)
     if page:
         browser = Client()
@@ -107,8 +108,11 @@ def test_session_continues_after_signing_up(api_request: APIRequest, page: str |
         assert api_request("GET", f"/users/{ANN}", session).status_code == 200
 
 
-def test_session_ends_when_somebody_else_becomes_the_user_of_its_email(api_request: APIRequest, root: str) -> None:
+def test_session_ends_when_somebody_else_becomes_the_user_of_its_email(
+    api_request: APIRequest, root: str, settings: Any
+) -> None:
     """The email may belong to another person by then, whose record the first owner must not read."""
+    settings.SIGN_UP = True
     first = log_in_at_provider(ANN)
     assert api_request("GET", "/me", first).status_code == 200
 
