@@ -54,8 +54,8 @@ def test_feed_ends_with_the_record_of_the_canceled_meeting(poll, get_feed):
     assert get_feed().status_code == 404
 
 
-def test_unscheduled_poll_leaves_no_feed_and_no_record(poll, get_feed):
+def test_unscheduled_poll_leaves_an_empty_feed_that_expires(poll, get_feed):
     poll.call("DELETE", "")
 
-    assert get_feed().status_code == 404
-    assert not get_redis_connection().exists(keys.canceled_meeting(poll.id))
+    assert (get_feed().status_code, "VEVENT" in get_feed().text) == (200, False)
+    assert get_redis_connection().ttl(keys.canceled_meeting(poll.id)) > 0

@@ -94,7 +94,7 @@ def test_submitting_twice_creates_one_booking(organizer: Client, guest: Client, 
 
     assert first.status_code == 302
     assert first["Location"] == second["Location"] == third["Location"]
-    assert 'value="Ben"' not in read_markup(organizer.get(first["Location"])), "he has declined"
+    assert '<bdi>Ben</bdi> <span class="small danger">Declined' in read_markup(organizer.get(first["Location"]))
 
 
 def test_submitting_again_corrects_the_title_and_the_place(organizer: Client, attendees: Any, api_request: Any) -> None:

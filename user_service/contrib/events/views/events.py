@@ -85,8 +85,8 @@ class EventDetailView(OrganizerView):
     def get(self, request: Request, event_id: str) -> Response:
         """Read an event.
 
-        `format=ics` returns a calendar to subscribe to, which shows the meeting as soon as it is scheduled. If a
-        scheduled event is deleted, the calendar is empty until the event would have expired.
+        `format=ics` returns a calendar to subscribe to, which shows the meeting as soon as it is scheduled. If the
+        event is deleted, the calendar is empty until the event would have expired.
         """
         query = EventQuerySerializer(data=request.query_params)
         query.is_valid(raise_exception=True)

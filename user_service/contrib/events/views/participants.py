@@ -103,7 +103,7 @@ class ParticipantView(EventBaseView):
     def delete(self, request: Request, event_id: str, name: str) -> Response:
         """Remove a participant.
 
-        Needs the participant's or the organizer's key.
+        Needs the participant's or the organizer's key. The organizer can also remove one who has declined.
         """
         name = validate_path_param("name", NameField(), name)
         credentials = get_credentials(request)
@@ -111,7 +111,7 @@ class ParticipantView(EventBaseView):
             moved = get_moved_date(store.get(event_id).event, self.moved_date_reference)
             set_absence(event_id, name, moved.day, credentials, is_absent=True)
         else:
-            remove_participant(event_id, name, credentials)
+            remove_participant(event_id, name, credentials, is_deletion=True)
         return Response(status=HTTPStatus.NO_CONTENT)
 
 

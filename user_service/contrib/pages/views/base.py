@@ -79,9 +79,10 @@ class EventPageView(PageView):
 
 def _get_canceled(event_id: str) -> CanceledMeeting | None:
     try:
-        return event_store.get_canceled_meeting(event_id)
+        canceled = event_store.get_canceled_meeting(event_id)
     except ServiceUnavailable:
         return None
+    return canceled if canceled and canceled.was_scheduled else None
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -21,6 +21,7 @@ from user_service.contrib.events.permissions import Credentials
 from user_service.contrib.events.services.attendance import set_absence, undo_decline
 from user_service.contrib.events.services.events import update_event
 from user_service.contrib.events.services.participants import (
+    get_removable_participant,
     is_removal_a_decline,
     remove_participant,
     renew_participant_key,
@@ -56,10 +57,10 @@ class ManageParticipantsView(ConfirmView):
 
     def _remove(self, aggregate: EventAggregate, name: str) -> HttpResponse:
         event = aggregate.event
-        participant = aggregate.get_participant(name)
+        credentials = authentication.get_visitor_credentials(self.request, aggregate)
+        participant = get_removable_participant(aggregate, name, credentials)
         if participant is None:  # the form was submitted twice
             return HttpResponseRedirect(f"{event_path(event.id)}#people")
-        credentials = authentication.get_visitor_credentials(self.request, aggregate)
         if not credentials.is_organizer(event):
             own_credentials = authentication.find_credentials(self.request, aggregate, name)
             credentials = own_credentials or authentication.get_credentials(self.request)
@@ -125,7 +126,9 @@ def _build_removal_confirmation(
     else:
         title = gettext("Remove %(name)s?") % {"name": name}
         confirm_label = gettext("Remove %(name)s") % {"name": name}
-        if event.is_booking:
+        if aggregate.get_participant(name) is None:
+            text = gettext("%(name)s has declined, and then can no longer undo that.") % {"name": name}
+        elif event.is_booking:
             text = gettext("%(name)s is free again then.") % {"name": name}
             text = f"{text} {format_detached_warning(event, tz.key)}".strip()
         else:

@@ -201,9 +201,13 @@ class ScheduleView(ConfirmView):
 
 
 def _render_declined_warning(aggregate: EventAggregate, *, is_reopening: bool) -> str:
-    if not (names := [participant.name for participant in aggregate.declined_participants.values()]):
+    names_by_return: dict[bool, list[str]] = {}
+    for declined in aggregate.declined_participants.values():
+        names_by_return.setdefault(is_reopening and bool(declined.declined_hours), []).append(declined.name)
+    if not names_by_return:
         return ""
-    context = {"names": join_words(names), "count": len(names), "is_reopening": is_reopening}
+    groups = [(is_returning, join_words(names), len(names)) for is_returning, names in names_by_return.items()]
+    context = {"groups": groups, "is_reopening": is_reopening}
     return render_to_string("user_service/event_declined_warning.html", context)
 
 
