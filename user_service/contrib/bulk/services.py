@@ -134,7 +134,9 @@ def _get_calendars(emails: Sequence[str], dry_run_state: DryRunState | None) -> 
 
 def _get_contents(calendars: Mapping[str, Calendar]) -> CalendarsByName:
     return {
-        name: PushedCalendar(calendar.busy, calendar.tentative) if calendar.kind == CalendarKind.BUSY else None
+        name: PushedCalendar(calendar.pushed_intervals or calendar.busy, calendar.tentative)
+        if calendar.kind == CalendarKind.BUSY
+        else None
         for name, calendar in calendars.items()
     }
 
@@ -148,5 +150,5 @@ def _import_calendars(row: ImportRow, old_calendars: CalendarsByName, dry_run_st
         dry_run_state.calendars[row.email] = {**old_calendars, **changed}
     else:
         for name, calendar in changed.items():
-            calendar_services.save_busy_times(row.email, name, calendar.busy, calendar.tentative)
+            calendar_services.save_busy_times(row.email, name, calendar.busy, calendar.tentative, allow_empty=True)
     return True

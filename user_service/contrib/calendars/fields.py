@@ -10,8 +10,9 @@ from rest_framework.exceptions import ErrorDetail, ValidationError
 from common.api.emails import explain_list_item_error, parse_email
 from common.api.fields import DateOrDateTimeField, TextField
 from common.api.limits import MAX_ERRORS
-from common.domain.intervals import Intervals, merge
 from common.domain.timezones import EPOCH, MINUTE, from_epoch_minutes
+from common.domain.window import parse_date_or_datetime
+from user_service.contrib.calendars import pushed
 from user_service.fields import LAST_MINUTE
 
 MAX_PUSHED_INTERVALS = 5000
@@ -59,21 +60,36 @@ class OwnerEmailsField(TextField):
 
 
 class ExportedIntervalsField(serializers.ListField):
-    """Busy times in an export: pairs of minutes since the epoch. A child field for each pair would be too slow."""
+    """Busy times in an export: pairs of minutes since the epoch, or dates. A child field for each would be slow."""
 
-    def to_internal_value(self, data: Any) -> Intervals:  # type: ignore[override]
+    def to_internal_value(self, data: Any) -> pushed.PushedIntervals:  # type: ignore[override]
         if not isinstance(data, list):
             self.fail("not_a_list", input_type=type(data).__name__)
         if len(data) > MAX_PUSHED_INTERVALS:
             raise ValidationError(f"At most {MAX_PUSHED_INTERVALS} intervals.", code="too_many")
-        invalid_indexes = [index for index, pair in enumerate(data) if not _is_valid_interval(pair)][:MAX_ERRORS]
-        if invalid_indexes:
+        intervals = [_parse_exported_interval(pair) for pair in data]
+        if invalid_indexes := [index for index, interval in enumerate(intervals) if not interval][:MAX_ERRORS]:
             message = "Write two minutes since 1970 in UTC, the later one second, such as [30000000, 30000060]."
-            error = ErrorDetail(message, code="invalid_interval")
+            error = ErrorDetail(f"{message} Either can also be a date.", code="invalid_interval")
             raise ValidationError({f"[{index}]": [error] for index in invalid_indexes})
-        return merge((start, end) for start, end in data)
+        return pushed.normalize(filter(None, intervals))
 
 
-def _is_valid_interval(pair: Any) -> bool:
-    is_pair = isinstance(pair, list) and len(pair) == 2 and all(type(minute) is int for minute in pair)
-    return is_pair and 0 <= pair[0] < pair[1] <= LAST_MINUTE
+def _parse_exported_interval(pair: Any) -> pushed.PushedInterval | None:
+    """Return None if it is invalid. The order of a date and a minute is not checked: it depends on the time zone."""
+    if not (isinstance(pair, list) and len(pair) == 2):
+        return None
+    start, end = map(_parse_exported_boundary, pair)
+    if start is None or end is None or (type(start) is type(end) and pair[0] >= pair[1]):
+        return None
+    return start, end
+
+
+def _parse_exported_boundary(value: Any) -> pushed.Boundary | None:
+    if type(value) is int:
+        return value if 0 <= value <= LAST_MINUTE else None
+    try:
+        day = parse_date_or_datetime(value)
+    except (TypeError, ValueError):
+        return None
+    return day if value == day.isoformat() and not isinstance(day, datetime) else None

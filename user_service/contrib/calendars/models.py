@@ -5,13 +5,15 @@ import secrets
 import zlib
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field, replace
+from datetime import date
 from enum import StrEnum
 from typing import Any, NamedTuple, Self, TypedDict
 
 import orjson
 
-from common.domain.intervals import Interval, Intervals, pack, unpack
-from common.domain.timezones import DAY_MINUTES
+from common.domain.intervals import Interval, Intervals, merge, pack, unpack
+from common.domain.timezones import DAY_MINUTES, get_timezone
+from user_service.contrib.calendars import pushed
 from user_service.contrib.calendars.appointments import pack_appointments, unpack_appointments
 
 # The reserved name of the calendar that holds a user's reservations for events and bookings.
@@ -88,7 +90,7 @@ class CalendarCredentials(TypedDict, total=False):
 class PushedCalendar(NamedTuple):
     """The content of a calendar of the kind `busy`, as exported and imported."""
 
-    busy: Intervals
+    busy: pushed.PushedIntervals
     tentative: str
 
 
@@ -223,6 +225,7 @@ class Calendar:
         account: The email of the connected Google or Microsoft account.
         as_of: The time of the last successful sync.
         covers: The interval for which the busy times are known.
+        pushed_intervals: What `busy` is resolved from, if it was pushed with dates. Otherwise empty.
         packed_appointments: Use `get_appointments` and `with_busy`. Empty if the source has only merged busy time. None
             if the busy time was pushed, or if the last sync was that of a release that does not store appointments.
         unread_events: The number of events that could not be parsed completely.
@@ -253,6 +256,7 @@ class Calendar:
     next_sync: int | None = None
     covers: Interval | None = None
     busy: Intervals = ()
+    pushed_intervals: pushed.PushedIntervals = ()
     packed_appointments: str | None = None
     unread_events: int = 0
     missing: tuple[MissingCalendar, ...] = ()
@@ -331,6 +335,12 @@ class Calendar:
     def with_busy(self, busy: Intervals, appointments: Iterable[Interval]) -> Self:
         return replace(self, busy=busy, packed_appointments=pack_appointments(appointments, busy))
 
+    def in_timezone(self, timezone: str) -> Self:
+        """Return the calendar with its pushed dates resolved for a user in this time zone."""
+        if not self.pushed_intervals:
+            return self
+        return replace(self, busy=merge(pushed.resolve(self.pushed_intervals, get_timezone(timezone))))
+
     def with_file(self, file: bytes) -> Self:
         return replace(self, cached_content=zlib.compress(file))
 
@@ -348,6 +358,8 @@ class Calendar:
         record["missing"] = [{"name": missing.name, "reason": missing.reason} for missing in self.missing]
         if self.packed_appointments is not None:
             record["appointments"] = _compute_sync_checksum(record), self.packed_appointments
+        if self.pushed_intervals:
+            record["pushed"] = _compute_sync_checksum(record), self.pushed_intervals
         if self.missing_as_of:
             record["missing_as_of"] = self.as_of, self.missing_as_of
         record.update(self.unknown_fields)
@@ -367,6 +379,9 @@ class Calendar:
         checksum, packed_appointments = stored.pop("appointments", (None, None))
         if checksum is not None and checksum == _compute_sync_checksum(values):
             values["packed_appointments"] = packed_appointments
+        checksum, pairs = stored.pop("pushed", (None, ()))
+        if pairs and checksum == _compute_sync_checksum(values):  # 1.26 keeps the key when it stores another push
+            values["pushed_intervals"] = tuple((_decode_boundary(start), _decode_boundary(end)) for start, end in pairs)
         as_of, missing_as_of = stored.pop("missing_as_of", (None, ()))
         if as_of == values["as_of"]:  # 1.26 keeps the key when it syncs the account
             values["missing_as_of"] = tuple(missing_as_of)
@@ -377,6 +392,10 @@ class Calendar:
         values["covers"] = tuple(values["covers"]) if values["covers"] else None
         values["missing"] = tuple(MissingCalendar(item["name"], item["reason"]) for item in values.get("missing", []))
         return cls(**values, unknown_fields=stored)
+
+
+def _decode_boundary(stored: int | str) -> pushed.Boundary:
+    return date.fromisoformat(stored) if isinstance(stored, str) else stored
 
 
 def _compute_sync_checksum(record: Mapping[str, Any]) -> int:

@@ -200,7 +200,7 @@ def _build_change_commands(user: User, calendars: CalendarsByName, name: str, ne
     if new is None:
         new_calendars.pop(name, None)
     else:
-        new = new_calendars[name] = _carry_over_unknown_fields(new, calendars.get(name))
+        new = new_calendars[name] = _carry_over_unknown_fields(new.in_timezone(user.timezone), calendars.get(name))
     if exceeds_calendar_limit(new_calendars, calendars):
         raise TooManyCalendars
 

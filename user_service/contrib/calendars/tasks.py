@@ -42,6 +42,10 @@ def sync_calendar(claim: store.Claim) -> None:
     # signal move the all-day reservations. Any calendar that has nothing to sync is then removed from the queue.
     if calendar and is_reservations_calendar(calendar):
         reservations_outdated.send(User, user=user)
+    if calendar and calendar.pushed_intervals:
+        with suppress(exceptions.UnknownUser):  # saving a calendar resolves its dates again
+            store.change_calendar(claim.email, claim.name, lambda _, current: current, claim)
+        return
     if calendar is None or calendar.kind == CalendarKind.BUSY or calendar.next_sync is None:
         store.dequeue(claim)
         return

@@ -182,3 +182,29 @@ def test_the_largest_possible_user_is_exported_and_imported(client: APIClient, t
     assert len(exported) < 2**21
     assert json.loads(exported)["calendars"] == everything["calendars"]
     assert run_import(tmp_path, json.loads(exported)).out == "created 0, updated 0, unchanged 1, bad 0\n"
+
+
+@pytest.mark.usefixtures("ann")
+def test_pushed_dates_stay_dates_in_an_export_and_follow_the_time_zone_of_an_import(client, tmp_path):
+    push(client, "away", {"start": "2030-01-14", "end": "2030-01-15"}, MEETING | {"end": "2030-01-08"}, MEETING)
+    line = json.loads(call("export_users").out)
+    intervals = line["calendars"]["away"]["intervals"]
+    assert sorted(intervals, key=str) == [["2030-01-14", "2030-01-15"], [NINE, "2030-01-08"], [NINE, TEN]]
+    assert "unchanged 1" in run_import(tmp_path, line).out
+    client.delete(f"/users/{ANN}")
+
+    assert run_import(tmp_path, line | {"timezone": "Asia/Tokyo"}).code == 0
+
+    assert get_busy_times(client) == [
+        {"start": "2030-01-07T09:00:00Z", "end": "2030-01-07T15:00:00Z"},
+        {"start": "2030-01-13T15:00:00Z", "end": "2030-01-14T15:00:00Z"},
+    ]
+
+
+@pytest.mark.parametrize(
+    "pair", [["2030-01-15", "2030-01-14"], ["2030-02-30", TEN], ["2030-01-07T09:00:00Z", TEN], [None, "2030-01-14"]]
+)
+def test_invalid_dates_are_rejected(client, tmp_path, pair):
+    result = run_import(tmp_path, LINE | {"calendars": {"away": {"intervals": [pair]}}})
+
+    assert (result.code, "Either can also be a date." in result.err) == (1, True)

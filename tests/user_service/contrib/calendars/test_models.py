@@ -63,7 +63,7 @@ def test_caldav_state_is_stored_under_its_released_keys() -> None:
 
     assert json.dumps(state.to_json()) == (
         '{"account": "1", "seen": {"/a/": "2"}, "next": "/b/", "knows_rules": true, "urls": ["/home/"], '
-        '"is_calendar": false, "addresses": ["ann@example.org"], "others": ["/bob/"]}'
+        '"is_calendar": false, "addresses": ["ann@example.org"], "others": ["/bob/"], "is_verified": true}'
     )
     assert AccountState.from_json(state.to_json()) == state
 

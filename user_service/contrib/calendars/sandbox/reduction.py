@@ -1,6 +1,7 @@
 """Reduces a calendar file to what busy times depend on: times and rules, without titles, locations or people."""
 
 import re
+from array import array
 from collections import Counter
 from collections.abc import Iterable, Iterator
 from datetime import date, timedelta
@@ -13,6 +14,7 @@ import orjson
 
 from common.domain.timezones import from_epoch_minutes
 from user_service.contrib.calendars.sandbox.exceptions import SIZE_REMEDY
+from user_service.contrib.calendars.sandbox.rrules import repair_until
 from user_service.contrib.calendars.sandbox.vevents import TRAVEL_DURATION
 from user_service.ical import components as ical
 from user_service.ical import tzid
@@ -20,6 +22,7 @@ from user_service.ical.components import CalendarError, Component, Property, par
 
 MAX_EVENTS = 60_000
 # Keeping more ended series could use up the sandbox's CPU time: each is compared with every override of its UID.
+# The same limits apply, separately, to past revisions of single events.
 MAX_ENDED_SERIES = 5_000
 MAX_ENDED_SERIES_PER_UID = 10
 
@@ -83,6 +86,7 @@ _PAST_MARGIN = timedelta(days=3)
 # An override of a past occurrence still matters if the original occurrence would last until today. No occurrence is
 # assumed to last longer than this.
 _MAX_OVERRIDDEN_DURATION = timedelta(days=400)
+_LONG_AGO = [Property({}, "19710101T000000Z")]
 
 
 class _BusyStatus(Enum):
@@ -117,9 +121,9 @@ def extract_calendars(
     """Parse a file, and reduce its calendars to what the busy times from the minute `start` on depend on.
 
     `emails` are the owner's. In the result, a free event has TRANSP and STATUS, a tentative one has only STATUS, and a
-    busy one has neither. Time zones have IANA names, and UIDs are numbers. Past events are dropped unless a series
-    depends on them, and so are free ones that override nothing. Serializing the result and parsing it again yields the
-    same busy times.
+    busy one has neither. Time zones have IANA names, and UIDs are numbers. Past events are dropped unless another
+    event depends on them, and so are free ones that override nothing. Serializing the result and parsing it again
+    yields the same busy times.
 
     `uid_numbers` receives the number of each UID. Files that share it have the same number for the same UID.
 
@@ -137,7 +141,7 @@ def extract_calendars(
         raise CalendarError("It has no line BEGIN:VCALENDAR.")
     if orphans := [component for component in top_level if component.name in ("VEVENT", "VFREEBUSY")]:
         calendars.append(Component("VCALENDAR", components=orphans))
-        reducer.restore_series_parts(calendars[-1])
+        reducer.restore_past_events(calendars[-1])
     for calendar in calendars:
         if calendar.text("METHOD").upper() == "CANCEL":  # regardless of STATUS (RFC 5546, section 3.2.5)
             for component in calendar.components:
@@ -191,8 +195,8 @@ def _get_spellings(email: str) -> set[str]:
 class _EventReducer:
     """Reduces each event as soon as it is parsed, so that large calendars need little memory.
 
-    A past part of a series can supersede another event with its UID, or be moved by one. That event may come later in
-    the file, so such parts are set aside until their calendar ends.
+    A past event can supersede another one with its UID, and a past part of a series can be moved by one. That event may
+    come later in the file, so past events are set aside until their calendar ends.
     """
 
     def __init__(
@@ -205,9 +209,13 @@ class _EventReducer:
         self._override_cutoff = f"{today - _MAX_OVERRIDDEN_DURATION:%Y%m%d}"
         self._uid_numbers = uid_numbers
         self._event_count = 0
-        self._ended_series_count = 0
+        self._restored_counts: Counter[bool] = Counter()  # by whether they recur
         # The UID and the properties of each. As JSON, these need a fraction of the memory.
-        self._past_series_parts: list[tuple[str, str]] = []
+        self._past_events: list[tuple[str, str]] = []
+        # Most past events are single ones that were never revised. They only matter in that they show that a UID is
+        # reused, so a hash of it is enough.
+        self._unrevised_uids = array("q")
+        self._kept_uids: dict[int, str] = {}  # by their hash
 
     def accept(self, component: Component) -> bool:
         """Return whether to keep a component, because it can affect busy times. A kept event is reduced in place.
@@ -215,13 +223,11 @@ class _EventReducer:
         Raise CalendarError if there are more than MAX_EVENTS that are not over.
         """
         if component.name == "VCALENDAR":
-            self.restore_series_parts(component)
+            self.restore_past_events(component)
         if component.name != "VEVENT":
             return component.name in _ALLOWLISTS
         if self._is_past(component):
-            if self._is_series_part(component):
-                packed = orjson.dumps(component.properties, default=tuple).decode()
-                self._past_series_parts.append((component.text("UID"), packed))
+            self._set_aside(component)
             return False
         self._event_count += 1
         if self._event_count > MAX_EVENTS:
@@ -229,38 +235,56 @@ class _EventReducer:
         self._reduce(component)
         return True
 
-    def restore_series_parts(self, calendar: Component) -> None:
+    def _set_aside(self, vevent: Component) -> None:
+        uid, properties = vevent.text("UID"), vevent.properties
+        if "RECURRENCE-ID" in properties:
+            if vevent.text("RECURRENCE-ID")[:8] < self._override_cutoff:
+                return
+        elif "RRULE" not in properties:
+            if not vevent.text("SEQUENCE").lstrip("0").isdecimal():
+                self._unrevised_uids.append(hash(uid))
+                return
+            properties = {name: properties[name] for name in ("UID", "DTSTART", "SEQUENCE") if name in properties}
+        self._past_events.append((uid, orjson.dumps(properties, default=tuple).decode()))
+
+    def restore_past_events(self, calendar: Component) -> None:
         """Add what was set aside to a calendar, if that has a kept event with the same UID. Forget the rest."""
         kept_numbers = {int(child.text("UID")) for child in calendar.components if child.name == "VEVENT"}
-        series_counts: Counter[str] = Counter()
-        for uid, packed in self._past_series_parts:
+        reused = Counter(filter(None, map(self._kept_uids.get, self._unrevised_uids)))
+        for uid, count in reused.items():
+            if self._uid_numbers[uid] in kept_numbers:
+                for _ in range(min(count, 2)):  # two with the same SEQUENCE show that they are no revisions
+                    self._restore(calendar, {"UID": [Property({}, uid)], "DTSTART": _LONG_AGO})
+        uid_counts: Counter[tuple[str, bool]] = Counter()
+        for uid, packed in self._past_events:
             if self._uid_numbers.get(uid) not in kept_numbers:
                 continue
             properties = orjson.loads(packed)
             if "RECURRENCE-ID" not in properties:
-                if self._ended_series_count == MAX_ENDED_SERIES or series_counts[uid] == MAX_ENDED_SERIES_PER_UID:
+                recurs = "RRULE" in properties
+                is_file_full = self._restored_counts[recurs] == MAX_ENDED_SERIES
+                if is_file_full or uid_counts[uid, recurs] == MAX_ENDED_SERIES_PER_UID:
                     continue
-                self._ended_series_count += 1
-                series_counts[uid] += 1
-            vevent = Component("VEVENT", {name: list(map(Property._make, props)) for name, props in properties.items()})
-            self._reduce(vevent)
-            calendar.components.append(vevent)
-        self._past_series_parts.clear()
+                self._restored_counts[recurs] += 1
+                uid_counts[uid, recurs] += 1
+            self._restore(calendar, {name: list(map(Property._make, props)) for name, props in properties.items()})
+        self._past_events.clear()
+        del self._unrevised_uids[:]
+
+    def _restore(self, calendar: Component, properties: dict[str, list[Property]]) -> None:
+        vevent = Component("VEVENT", properties)
+        self._reduce(vevent)
+        calendar.components.append(vevent)
 
     def _reduce(self, component: Component) -> None:
         status = _busy_status(component, self._owner_emails, transparent_is_busy=self._transparent_is_busy)
         _record_status(component, status)
         # A UID may contain a name, and most contain a domain. An event without a UID gets a unique one.
         uid = component.text("UID") or f"\n{len(self._uid_numbers)}"
+        self._kept_uids[hash(uid)] = uid
         uid_number = self._uid_numbers.setdefault(uid, len(self._uid_numbers))
         component.properties["UID"] = [Property({}, str(uid_number))]
         _reduce_component(component)
-
-    def _is_series_part(self, vevent: Component) -> bool:
-        """Return whether an event is a series, or overrides an occurrence that may last until today."""
-        if "RECURRENCE-ID" in vevent.properties:
-            return vevent.text("RECURRENCE-ID")[:8] >= self._override_cutoff
-        return "RRULE" in vevent.properties
 
     def _is_past(self, vevent: Component) -> bool:
         """Return whether an event, including its last occurrence, has certainly ended."""
@@ -279,9 +303,10 @@ class _EventReducer:
                 return False
             try:
                 length = date.fromisoformat(end[:8]) - date.fromisoformat(start[:8])
-                if self._past_cutoff_date - date.fromisoformat(until[1]) <= length:  # UNTIL limits the last start
+                last_start = repair_until(until[1]) or date.fromisoformat(until[1])
+                if self._past_cutoff_date - last_start <= length:
                     return False
-            except ValueError:  # an impossible date, such as 31 September, is only compared as a string
+            except ValueError:  # an impossible date, such as a DTEND on 30 February, is only compared as a string
                 continue
         return all(_DATE_PREFIX.match(value) and value[:8] < self._past_cutoff for value in (start, end))
 

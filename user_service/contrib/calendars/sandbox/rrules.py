@@ -1,9 +1,10 @@
 """Lenient parsing and expansion of recurrence rules (RFC 5545, section 3.3.10)."""
 
 import re
+from calendar import monthrange
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
-from datetime import MAXYEAR, datetime, timedelta
+from datetime import MAXYEAR, date, datetime, timedelta
 from itertools import islice
 from typing import Any
 
@@ -42,6 +43,7 @@ _VCALENDAR_RULE = re.compile(
 _WEEKDAYS = {str(day): day for day in (rrule.MO, rrule.TU, rrule.WE, rrule.TH, rrule.FR, rrule.SA, rrule.SU)}
 _BYDAY_VALUE = re.compile(r"([+-]?\d{1,2})?(MO|TU|WE|TH|FR|SA|SU)[A-Z]*", re.ASCII)
 _NUMBER = re.compile(r"[+-]?\d{1,3}", re.ASCII)
+_LATE_DAY = re.compile(r"([12]\d{3})-?(0[1-9]|1[0-2])-?(29|3[01])", re.ASCII)
 _DAY_FILTERS = {"byweekday", "bymonthday", "byyearday"}
 _DATE_FILTERS = {*_DAY_FILTERS, "bymonth", "byweekno", "bysetpos"}
 _TIME_PART_VALUES = {"BYHOUR": range(24), "BYMINUTE": range(60), "BYSECOND": range(60)}
@@ -132,7 +134,8 @@ def parse_rrule(
 ) -> tuple[RecurrenceRule, bool]:
     """Return a rule, and whether it was parsed completely.
 
-    If `parse_until` raises ValueError, the series never ends. All-day series ignore BYHOUR, BYMINUTE and BYSECOND.
+    If `parse_until` raises ValueError, the series ends as `repair_until` says, or else never. All-day series ignore
+    BYHOUR, BYMINUTE and BYSECOND.
 
     Raises:
         ValueError: The occurrences cannot be determined at all.
@@ -145,10 +148,11 @@ def parse_rrule(
     frequency = _FREQUENCIES[parts.pop("FREQ")]
     until = None
     if "UNTIL" in parts:
+        raw_until = parts.pop("UNTIL")
         try:
-            until = parse_until(parts.pop("UNTIL"))
+            until = parse_until(raw_until)
         except ValueError:
-            is_complete = False
+            until, is_complete = repair_until(raw_until), False
     raw_numbers = {name: parts.pop(name) for name in ("COUNT", "INTERVAL") if name in parts}
     numbers = {name: int(value) for name, value in raw_numbers.items() if re.fullmatch(r"\d{1,9}", value, re.ASCII)}
     week_start = parts.pop("WKST", "MO")
@@ -178,6 +182,16 @@ def parse_rrule(
         filters=_unite_weekdays(frequency, filters),
     )
     return rule, is_complete
+
+
+def repair_until(text: str) -> date | None:
+    """Return the last day of the month if an UNTIL has a day that its month lacks, such as 31 September."""
+    if match := _LATE_DAY.match(text):
+        year, month, day = map(int, match.groups())
+        _, last_day = monthrange(year, month)
+        if day > last_day:
+            return date(year, month, last_day)
+    return None
 
 
 def _find_stray_part(frequency: int, parts: dict[str, str]) -> str | None:

@@ -85,15 +85,13 @@ def test_invalid_zip_file_reports_the_reason(content, reason):
         sync_file(content)
 
 
-def test_broken_file_in_a_zip_file_does_not_affect_the_others():
-    synced = sync_file(archive("work.ics"))
+def test_broken_file_in_a_zip_file_rejects_the_archive():
     file = BytesIO(archive("work.ics"))
     with zipfile.ZipFile(file, "a") as opened:
         opened.writestr("broken.ics", "BEGIN:VCALENDAR\r\nEND:VEVENT\r\n")
 
-    result = sync_file(file.getvalue())
-
-    assert (result.busy, result.unread_events) == (synced.busy, 1)
+    with pytest.raises(CalendarParseError, match="does not match a BEGIN"):
+        sync_file(file.getvalue())
 
 
 def test_calendar_published_by_exchange_covers_90_days():

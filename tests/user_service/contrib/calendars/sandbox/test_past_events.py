@@ -47,6 +47,37 @@ def test_ended_series_supersedes_what_has_a_lower_sequence(order, older):
     assert read_busy(content) == ([], 0)
 
 
+@pytest.mark.parametrize("until", ["20261131", "20261131T000000Z"])
+def test_series_with_an_impossible_last_day_ends_with_that_month(until):
+    content = calendar(event(NINE, f"RRULE:FREQ=WEEKLY;UNTIL={until}"))
+
+    assert read_busy(content) == ([NINE_IS_BUSY, "2026-11-30 08:00/09:00"], 1)
+
+
+def test_last_occurrence_lasts_beyond_an_impossible_last_day():
+    content = calendar(
+        event("DTSTART;VALUE=DATE:20260929", "DTEND;VALUE=DATE:20261103", "RRULE:FREQ=WEEKLY;UNTIL=20260931")
+    )
+
+    assert read_busy(content, home="UTC") == (["2026-11-01 00:00/2026-11-03 00:00"], 1)
+
+
+@in_either_order
+@pytest.mark.parametrize("older", [NINE, ENDLESS], ids=["moved", "no longer a series"])
+def test_past_event_supersedes_its_old_revision(order, older):
+    content = calendar(*order([event(FIRST_FRIDAY, "SEQUENCE:2"), event(older, "SEQUENCE:1")]))
+
+    assert read_busy(content) == ([], 0)
+
+
+@in_either_order
+@pytest.mark.parametrize("past_sequences", [[0], [0, 1], [1, 1], [0, 0, 1]])
+def test_past_events_that_only_reuse_a_uid_supersede_nothing(order, past_sequences):
+    past = [event(f"DTSTART:2026090{day}T090000Z", f"SEQUENCE:{each}") for day, each in enumerate(past_sequences, 1)]
+
+    assert read_busy(calendar(*order([*past, event(NINE)]))) == ([NINE_IS_BUSY], 0)
+
+
 def test_ended_series_is_also_kept_after_the_end_of_the_calendar():
     content = calendar() + (event(ENDED, "SEQUENCE:2") + event(ENDLESS, "SEQUENCE:1")).encode()
 
@@ -148,8 +179,9 @@ def generate_series(rng, uid):
         sequence = f"SEQUENCE:{rng.randint(0, 2)}"
         return event(format_time("DTSTART", start, zone), end, line, sequence, f"STATUS:{status}", uid=uid)
 
-    events = []
-    for _ in range(rng.randint(1, 2)):
+    single_days = rng.choices([0, 1, 30, 60], k=rng.choice([0, 0, 2, 3]))
+    events = [build_event(first_start + day * 24, "TRANSP:OPAQUE") for day in single_days]
+    for _ in range(rng.randint(0 if events else 1, 2)):
         until = format_time("", first_start + rng.randint(0, 60 * 24), zone).partition(":")[2]
         end = rng.choice([f";UNTIL={until}", f";UNTIL={until[:8]}", ";COUNT=3", ""])
         events.append(build_event(first_start, f"RRULE:FREQ=DAILY;INTERVAL={step}{end}"))
