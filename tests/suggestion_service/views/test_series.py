@@ -382,3 +382,14 @@ def test_longest_duration_counts_only_time_with_enough_attendees(store_user, sug
     result = suggest(ann, bob, repeat="weekly", min_attendees=2, start="2030-01-07")
 
     assert (result["empty_reason"], result["longest_minutes"]) == ("too_short", 30)
+
+
+def test_first_meeting_can_be_a_local_time(store_user, suggest):
+    ann = store_user("ann", *ALWAYS)
+    query = {"repeat": "weekly", "start": "2030-01-07", "first_meeting": "2030-01-08T10:00"}
+
+    [series] = suggest(ann, timezone="Asia/Tokyo", **query)["suggestions"]
+    [error] = suggest(ann, status=400, **query)["errors"]
+
+    assert series["start"] == "2030-01-08T10:00:00+09:00"
+    assert (error["field"], error["message"][:14]) == ("first_meeting", "Add `timezone`")
