@@ -13,6 +13,7 @@ from rest_framework.request import Request
 from rest_framework.settings import api_settings
 
 from common.api.authentication import AUTH_HEADER, AUTH_SCHEME
+from common.api.etags import get_precondition_headers
 from common.api.forms import AnyField
 from common.api.parsers import FormParser, get_body
 from common.api.raw_body import METHODS_WITH_BODY, get_body_length
@@ -26,11 +27,14 @@ _JSON_MEDIA_TYPE = "application/json"
 
 def build_curl_command(request: Request, view: "ServiceView", status: int) -> str:
     """Return a command that repeats the request. A form becomes JSON, because only browsers may send forms."""
-    words = _build_start(str(request.method), _build_url(request, view))
+    words = _build_start(str(request.method), _build_url(request))
     if status == HTTPStatus.UNAUTHORIZED:
         words += _build_auth_options(view.missing_credential)
     elif not settings.IS_OPEN and request.successful_authenticator:
         words += _build_auth_options("TOKEN")
+    if status == HTTPStatus.PRECONDITION_FAILED:
+        for name, etag in get_precondition_headers(request).items():
+            words += ["-H", f"{name}: {etag}"]
     if view.serializer_class and request.method in METHODS_WITH_BODY:
         words += _build_body_options(request, view)
     return shlex.join(words)
@@ -70,11 +74,8 @@ def _build_file_options(media_type: str) -> list[str]:
     return ["-H", f"Content-Type: {media_type}", "--data-binary", "@FILE"]
 
 
-def _build_url(request: Request, view: "ServiceView") -> str:
+def _build_url(request: Request) -> str:
     url: str = request.build_absolute_uri(escape_uri_path(request.path))
-    # A form or a button uses the URL of its page, whose query the API would reject.
-    if request.method != "GET" and view.get_query_serializer_class() is None:
-        return url
     query = request.query_params.copy()
     format_param = str(api_settings.URL_FORMAT_OVERRIDE)
     if query.get(format_param) == "api":

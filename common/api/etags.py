@@ -6,6 +6,7 @@ tag of its cached page when a script asks for JSON, and uses that page after a 3
 
 import re
 
+from django.http import HttpRequest
 from django.utils.http import parse_etags
 
 # A compressing proxy prefixes an ETag with `W/`, or appends the name of its encoding.
@@ -16,6 +17,10 @@ _VARIANT = re.compile(r'\+\w+(?="$)')
 def add_variant(etag: str, variant: str) -> str:
     """Return the tag for another format of a resource. In the precondition of a change, it counts as `etag`."""
     return f'{etag[:-1]}+{variant}"'
+
+
+def get_precondition_headers(request: HttpRequest) -> dict[str, str]:
+    return {name: request.headers[name] for name in ("If-Match", "If-None-Match") if name in request.headers}
 
 
 def parse_response_etags(header: str) -> set[str]:

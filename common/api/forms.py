@@ -57,7 +57,10 @@ class Widget(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class Control:
-    """One field of a form. `options` has the labels of a select, by value."""
+    """One field of a form. `options` has the labels of a select, by value.
+
+    A control with a `stored_text` is sent only if its text differs from that.
+    """
 
     name: str
     label: str
@@ -67,6 +70,7 @@ class Control:
     options: Mapping[str, str]
     help_text: str
     errors: list[str]
+    stored_text: str | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -76,6 +80,10 @@ class HTMLForm:
     visible: list[Control]
     collapsed: list[Control]
     omitted: list[str]
+
+    @property
+    def controls(self) -> list[Control]:
+        return [*self.visible, *self.collapsed]
 
     @property
     def is_expanded(self) -> bool:
@@ -107,11 +115,9 @@ def clean_form_data(form_data: QueryDict, serializer_class: type[StrictSerialize
     fields = serializer_class().fields
     cleaned = QueryDict(mutable=True)
     for name, texts in form_data.lists():
-        if name == "csrfmiddlewaretoken":  # the forms of releases up to 1.7 send it
-            continue
         form_field = fields.get(name)
-        if _get_text_format(form_field):
-            values = texts  # an empty text has a meaning
+        if form_field is None or _get_text_format(form_field):
+            values = texts  # an unknown name is an error, and an empty text of a format has a meaning
         elif isinstance(form_field, serializers.ListField):
             values = _split_items(form_field, "\n".join(texts))
         else:
@@ -131,11 +137,17 @@ def _split_items(list_field: serializers.ListField, text: str) -> list[str]:
     return _WORD.findall(text)
 
 
-def parse_form(form_data: QueryDict, serializer_class: type[StrictSerializer]) -> FormBody:
-    """Give each value of a submitted form the JSON type of its field."""
+def parse_form(form_data: QueryDict, serializer_class: type[StrictSerializer], *, keep_empty: bool = False) -> FormBody:
+    """Give each value of a submitted form the JSON type of its field.
+
+    An empty text omits its field. With `keep_empty` it is a value, for a form that sends only the edited fields.
+    """
     fields = serializer_class().fields
     cleaned = clean_form_data(form_data, serializer_class)
     body = FormBody()
+    if keep_empty:
+        for name in form_data.keys() - cleaned.keys():
+            body[name] = body.texts[name] = ""
     for name, texts in cleaned.lists():
         form_field = fields.get(name)
         body.texts[name] = "\n".join(texts)
@@ -161,12 +173,31 @@ def build_edit_form(serializer: StrictSerializer, values: Mapping[str, Any]) -> 
     fields = _get_writable_fields(serializer)
     if any(item.required or name in values for name, item in fields.items() if not _get_widget(item)):
         return None
-    texts = {name: _format_value(item, values.get(name)) for name, item in fields.items()}
-    return _build_form(serializer, texts, {})
+    return _build_form(serializer, _format_values(serializer, values), {}, {})
 
 
 def build_submitted_form(serializer: StrictSerializer, body: FormBody, errors: Iterable[Mapping[str, str]]) -> HTMLForm:
     """Return a form with the submitted texts. `errors` are those of the response's problem document."""
+    return _build_form(serializer, body.texts, _group_errors(serializer, body, errors), {})
+
+
+def build_patch_form(
+    serializer: StrictSerializer, values: Mapping[str, Any], edits: FormBody, errors: Iterable[Mapping[str, str]]
+) -> HTMLForm:
+    """Return a form that sends only what differs from the stored JSON values. It starts with the rejected `edits`."""
+    stored_texts = _format_values(serializer, values)
+    texts = {**stored_texts, **edits.texts}
+    return _build_form(serializer, texts, _group_errors(serializer, edits, errors), stored_texts)
+
+
+def _format_values(serializer: StrictSerializer, values: Mapping[str, Any]) -> dict[str, str]:
+    return {name: _format_value(item, values.get(name)) for name, item in _get_writable_fields(serializer).items()}
+
+
+def _group_errors(
+    serializer: StrictSerializer, body: FormBody, errors: Iterable[Mapping[str, str]]
+) -> dict[str, list[str]]:
+    """Return the messages for each control, by its name."""
     messages: dict[str, list[str]] = {}
     for error in errors:
         path = _ERROR_PATH.match(body.whole_body_field or error["field"])
@@ -175,7 +206,7 @@ def build_submitted_form(serializer: StrictSerializer, body: FormBody, errors: I
         message = f"{int(path['index']) + 1}: {error['message']}" if is_line else error["message"]
         if message not in messages.setdefault(path["name"], []):  # a range of days has the same error on each day
             messages[path["name"]].append(message)
-    return _build_form(serializer, body.texts, messages)
+    return messages
 
 
 def build_editable_body(serializer: StrictSerializer, resource: Mapping[str, Any]) -> dict[str, Any]:
@@ -189,7 +220,12 @@ def build_editable_body(serializer: StrictSerializer, resource: Mapping[str, Any
     return {name: value for name, value in body.items() if name not in alternatives[1:]}
 
 
-def _build_form(serializer: StrictSerializer, texts: Mapping[str, str], errors: Mapping[str, list[str]]) -> HTMLForm:
+def _build_form(
+    serializer: StrictSerializer,
+    texts: Mapping[str, str],
+    errors: Mapping[str, list[str]],
+    stored_texts: Mapping[str, str],
+) -> HTMLForm:
     fields = _get_writable_fields(serializer)
     controls = {}
     other_fields: set[str] = set()
@@ -209,6 +245,7 @@ def _build_form(serializer: StrictSerializer, texts: Mapping[str, str], errors: 
             options=_get_options(form_field, text),
             help_text=text_format.help_text if text_format else format_help_text(form_field),
             errors=errors.get(name, []),
+            stored_text=stored_texts.get(name),
         )
     omitted = [name for name in fields if name not in controls and name not in other_fields]
     required_first = sorted(controls, key=lambda name: not serializer.fields[name].required)

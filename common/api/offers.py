@@ -6,13 +6,16 @@ from dataclasses import dataclass
 from http import HTTPStatus
 from typing import TYPE_CHECKING, Any
 
-from django.http import RawPostDataException
+from django.http import QueryDict, RawPostDataException
+from django.utils.encoding import escape_uri_path
 from django.utils.functional import cached_property
 from rest_framework.exceptions import APIException
 from rest_framework.request import Request, override_method
 from rest_framework.response import Response
+from rest_framework.settings import api_settings
 
-from common.api.curl import build_example_command
+from common.api.curl import add_query, build_example_command
+from common.api.etags import get_precondition_headers
 from common.api.exceptions import InvalidRequest, WrappedAPIError
 from common.api.forms import build_editable_body, parse_form
 from common.api.raw_body import METHODS_WITH_BODY
@@ -39,10 +42,40 @@ class Offers:
         self._view = view
         self._request = request
         self._status = response.status_code
+        self._etag = response.get("ETag")
 
     def allows(self, method: str) -> bool:
         """Return whether to show the form of a method."""
         return method in self._errors and self._errors[method] is None
+
+    def get_url(self, method: str) -> str:
+        """Return where the form of a method is sent: the URL of the page, with only the parameters that it takes."""
+        with self._override_method(method):
+            query_class = self._view.get_query_serializer_class()
+        names = {api_settings.URL_FORMAT_OVERRIDE, *(query_class().fields if query_class else ())}
+        query = QueryDict(mutable=True)
+        for name, values in self._request.query_params.lists():
+            if name in names:
+                query.setlist(name, values)
+        return add_query(escape_uri_path(self._request.path), query)
+
+    def get_precondition(self) -> tuple[str, str] | None:
+        """Return the header with which the forms change only what the visitor has seen.
+
+        A rejected input is still based on the earlier page, unless a 412 now shows the stored values.
+        """
+        is_rejected = self._request.method in _METHODS and self._status >= HTTPStatus.BAD_REQUEST
+        sent_headers = get_precondition_headers(self._request)
+        if is_rejected and sent_headers and self._status != HTTPStatus.PRECONDITION_FAILED:
+            return sent_headers.popitem()
+        if self._is_unavailable or not self._view.kwargs:
+            return None
+        if isinstance(self._lookup, APIException):
+            return ("If-None-Match", "*") if self._can_create("PUT") else None
+        return ("If-Match", self._etag) if self._etag else None
+
+    def get_stored_values(self) -> Mapping[str, Any] | None:
+        return None if isinstance(self._lookup, APIException) else self._lookup
 
     def get_stored_body(self, method: str) -> dict[str, Any] | None:
         """Return the body with which a request changes nothing.
@@ -109,6 +142,8 @@ class Offers:
         try:
             with self._override_method("GET") as request:
                 self._view.check_permissions(request)
+                # The ETag comes first. If it were newer than the values, a form could overwrite an unseen change.
+                self._etag = self._etag or self._view.get_stored_etag(request, **self._view.kwargs)
                 return self._view.get_stored_values(request, **self._view.kwargs)
         except APIException as exc:
             return exc

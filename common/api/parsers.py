@@ -95,7 +95,8 @@ class FormParser(parsers.MultiPartParser):
             form = super().parse(stream, media_type, parser_context)
         except FORM_LIMIT_ERRORS as exc:
             raise build_form_limit_error(exc) from None
-        return parse_form(form.data, parser_context["view"].serializer_class)
+        is_patch = parser_context["request"].method == "PATCH"
+        return parse_form(form.data, parser_context["view"].serializer_class, keep_empty=is_patch)
 
 
 def build_form_limit_error(exc: Exception) -> APIException:

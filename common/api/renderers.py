@@ -4,11 +4,11 @@ import re
 from collections.abc import Mapping
 from contextlib import suppress
 from http import HTTPStatus
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, cast
 
 import orjson
 from django.conf import settings
-from django.forms import Form
+from django.forms import ChoiceField, Form
 from django.urls import Resolver404, resolve
 from django.utils.encoding import escape_uri_path
 from rest_framework import renderers
@@ -23,14 +23,18 @@ from common.api.exceptions import PROBLEM_MEDIA_TYPE, is_problem_document
 from common.api.forms import (
     FormBody,
     build_edit_form,
+    build_editable_body,
+    build_patch_form,
     build_submitted_form,
     clean_form_data,
     parse_form,
 )
 from common.api.limits import MAX_ECHOED_BYTES
 from common.api.offers import Offers
+from common.api.outcomes import build_error_banner, get_confirmation, get_field_errors
 from common.api.parsers import FormParser, get_body
 from common.api.raw_body import METHODS_WITH_BODY, get_body_length
+from common.api.serializers import StrictSerializer
 
 if TYPE_CHECKING:  # REST framework imports the renderers while it defines the base class of views
     from rest_framework.views import APIView
@@ -133,23 +137,47 @@ class BrowsableAPIRenderer(renderers.BrowsableAPIRenderer):
             context["response_headers"]["Content-Type"] = PROBLEM_MEDIA_TYPE
         context["service"] = settings.SERVICE_NAME
         context["awaits_input"] = self.awaits_input
+        context["patch_form"] = self.get_rendered_html_form(data, view, "PATCH", request)
         context["obstacles"] = self.offers.get_obstacles()
-        if get_body_length(request) > MAX_ECHOED_BYTES:
-            context["warnings"] = [f"The forms do not show what you sent, because it exceeds {MAX_ECHOED_BYTES} bytes."]
-        elif isinstance(body := get_body(request, view), FormBody):
-            context["text_errors"] = body.errors
-        if not context.get("text_errors"):
+        context["form_urls"] = {method: self.offers.get_url(method) for method in view.allowed_methods}
+        context["precondition"] = self.offers.get_precondition()
+        body = get_body(request, view)
+        if not (isinstance(body, FormBody) and body.errors):
             context["curl"] = build_curl_command(request, view, response.status_code)
+        context["follows_form"] = request.method != "GET"
+        if view.query_serializer_class:
+            context |= self._get_query_context(view.query_serializer_class, data, request)
+        if not self.awaits_input:
+            context |= self._get_outcome_context(body, view, request, response)
+        return context
+
+    def _get_query_context(self, query_class: type[StrictSerializer], data: Any, request: Request) -> dict[str, Any]:
+        serializer, query = query_class(), parse_form(request.query_params, query_class)
         is_get = request.method == "GET"
-        sends_query_form = False
-        if query_class := view.query_serializer_class:
-            serializer, query = query_class(), parse_form(request.query_params, query_class)
-            context["query_form"] = build_submitted_form(serializer, query, _get_errors(data) if is_get else [])
-            sends_query_form = is_get and any(name in serializer.fields for name in query)
-        context["follows_form"] = sends_query_form or not is_get
-        # Such as an unknown or a hidden attendee. Unlike a 400, these errors name no field.
-        if sends_query_form and response.status_code in (HTTPStatus.FORBIDDEN, HTTPStatus.NOT_FOUND):
-            context["query_error"] = data["detail"]
+        form = build_submitted_form(serializer, query, get_field_errors(data, query) if is_get else [])
+        is_sent = is_get and any(name in serializer.fields for name in query)
+        needs_input = self.awaits_input or (is_sent and is_problem_document(data))
+        return {
+            "query_form": form,
+            # More than one control would push the response off the screen.
+            "shows_query_form": needs_input or (is_get and len(form.visible) == 1),
+            "follows_form": is_sent or not is_get,
+        }
+
+    def _get_outcome_context(
+        self, body: object, view: "ServiceView", request: Request, response: Response
+    ) -> dict[str, Any]:
+        context: dict[str, Any] = {"confirmation": get_confirmation(str(request.method), response)}
+        if not is_problem_document(response.data):
+            return {**context, "notes": view.get_notes()}
+        context["error"] = build_error_banner(response.data, body)
+        if get_body_length(request) > MAX_ECHOED_BYTES:
+            context["notes"] = [f"The forms do not show what you sent, because it exceeds {MAX_ECHOED_BYTES} bytes."]
+        if response.status_code == HTTPStatus.PRECONDITION_FAILED and (values := self.offers.get_stored_values()):
+            if isinstance(body, FormBody) and request.method != "POST" and view.serializer_class:
+                stored_body = build_editable_body(view.serializer_class(), values)
+                context["stored_form"] = build_edit_form(view.serializer_class(), stored_body)
+            context["stored_json"] = self.get_content(JSONRenderer(), values, None, {})
         return context
 
     def get_breadcrumbs(self, request: Request) -> list[tuple[str, str]]:
@@ -196,12 +224,16 @@ class BrowsableAPIRenderer(renderers.BrowsableAPIRenderer):
         serializer_class = view.serializer_class
         if serializer_class is None or FormParser not in view.parser_classes or not self.offers.allows(method):
             return None
-        if view.has_query_as_body:
-            return None  # the query form has the same fields
+        if view.has_query_as_body or (method == "PATCH" and not view.has_patch_form):
+            return None  # for a query, the query form has the same fields
         body = self.kept_body if method == request.method else None
-        if isinstance(body, FormBody):
-            return build_submitted_form(serializer_class(), body, _get_errors(data))
         stored_body = self.offers.get_stored_body(method)
+        if method == "PATCH":
+            edits = body if isinstance(body, FormBody) else FormBody()
+            errors = get_field_errors(data, edits) if edits else []
+            return build_patch_form(serializer_class(), stored_body or {}, edits, errors)
+        if isinstance(body, FormBody):
+            return build_submitted_form(serializer_class(), body, get_field_errors(data, body))
         return None if stored_body is None else build_edit_form(serializer_class(), stored_body)
 
     def get_raw_data_form(  # type: ignore[override]
@@ -211,6 +243,9 @@ class BrowsableAPIRenderer(renderers.BrowsableAPIRenderer):
         form = super().get_raw_data_form(data, view, method, request)
         if form is None or view.serializer_class is None:
             return form
+        media_types = cast("ChoiceField", form.fields["_content_type"])
+        raw_parsers = [parser for parser in view.parser_classes if parser is not FormParser]
+        media_types.choices = [(parser.media_type, parser.media_type) for parser in raw_parsers]
         if self.kept_text and method == request.method:
             form.initial.update(_content=self.kept_text, _content_type=request.content_type)
             return form
@@ -226,7 +261,3 @@ class BrowsableAPIRenderer(renderers.BrowsableAPIRenderer):
 
 def _unpack(context: RendererContext) -> tuple["ServiceView", Request, Response]:
     return context["view"], context["request"], context["response"]
-
-
-def _get_errors(response_data: Any) -> list[dict[str, str]]:
-    return list(response_data.get("errors", ())) if is_problem_document(response_data) else []

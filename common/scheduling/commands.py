@@ -13,7 +13,7 @@ from common.api.exceptions import DownstreamClientError
 from common.domain.group import EmptyReason, Segment
 from common.domain.timezones import weekday_name
 from common.management.base import ServiceCommand
-from common.scheduling.formatting import format_blockers, format_calendar_notes, format_empty_reason, to_datetime
+from common.scheduling.formatting import format_calendar_notes, format_empty_result, to_datetime
 from common.scheduling.models import CommonTime
 
 
@@ -43,13 +43,8 @@ class QueryCommand(ServiceCommand):
 
     def warn_empty_reason(self, common_time: CommonTime, reason: EmptyReason, align: int | None = None) -> None:
         """Print on standard error why nothing was found, and which attendees prevent common time."""
-        self.warn(format_empty_reason(reason, align))
-        blockers = [
-            f"{email} ({blocker_reason})" if blocker_reason else email
-            for email, blocker_reason in format_blockers(common_time, {})
-        ]
-        if blockers:
-            self.warn(f"Blocked by: {', '.join(blockers)}")
+        for sentence in format_empty_result(common_time, reason, align):
+            self.warn(sentence)
 
     def write_intervals(
         self, common_time: CommonTime, intervals: Sequence[Segment], *, show_minutes: bool, show_attendance: bool

@@ -105,6 +105,15 @@ def format_blockers(common_time: CommonTime, names: Mapping[str, str]) -> list[t
     return blockers
 
 
+def format_empty_result(common_time: CommonTime, reason: EmptyReason, align: int | None = None) -> list[str]:
+    """Return why nothing was found, and who prevents common time, for commands and the browsable API."""
+    sentences = [format_empty_reason(reason, align)]
+    blockers = [f"{email} ({why})" if why else email for email, why in format_blockers(common_time, {})]
+    if blockers:
+        sentences.append(f"Blocked by: {', '.join(blockers)}")
+    return sentences
+
+
 def list_partially_synced(calendars: GroupSyncStatus) -> list[str]:
     """Return the attendees with a partly synced calendar. The participant of an event is not named."""
     return ["someone" if email == ANONYMOUS_PARTICIPANT else email for email in calendars.partial]

@@ -7,7 +7,6 @@ import pytest
 import requests
 from playwright.sync_api import expect
 
-from common.api.limits import MAX_ECHOED_BYTES
 from tests.support.accessibility import assert_accessible
 from tests.support.browser import OpenPage
 from tests.support.servers import System
@@ -51,18 +50,19 @@ def test_error_is_shown_at_its_field_and_input_is_kept(users: str, open_page: Op
 
 
 @pytest.mark.parametrize("scheme", ["light", "dark"])
-def test_errors_and_warnings_have_their_own_colors(system: System, ann: str, open_page: OpenPage, scheme: str) -> None:
+def test_errors_and_confirmations_have_their_own_colors(
+    system: System, ann: str, open_page: OpenPage, scheme: str
+) -> None:
     page = open_page(f"{system.users}{ann}/availability")
     colors = set()
-    too_long_to_show_again = "[" + " " * MAX_ECHOED_BYTES + "]"
-    for text, label in (("Funday" * 20 + " 9-17", "Error:"), (too_long_to_show_again, "Warning:")):
+    for text, role, label in (("Funday" * 20 + " 9-17", "alert", "Error:"), ("Mon 9-17", "status", "Saved.")):
         page.get_by_label("Availability").fill(text)
         page.get_by_role("button", name="PUT").click()
-        expect(page.get_by_role("alert")).to_contain_text(label)
+        expect(page.get_by_role(role)).to_contain_text(label)
         page.wait_for_load_state()
         assert_accessible(page)
         page.emulate_media(color_scheme=scheme)
-        colors |= {box.evaluate(BACKGROUND) for box in (page.get_by_role("alert"), page.locator(".tab-content"))}
+        colors |= {box.evaluate(BACKGROUND) for box in (page.get_by_role(role), page.locator(".tab-content"))}
 
     assert len(colors) == 3
 
@@ -125,6 +125,7 @@ def test_raw_data_replaces_a_week(system: System, ann: str, open_page: OpenPage)
 
 def test_raw_data_changes_a_name(system: System, ann: str, open_page: OpenPage) -> None:
     page = open_page(system.users + ann)
+    page.get_by_role("link", name="Raw data").click()
     page.get_by_label("Content:").fill('{"name": "Anna"}')
     page.get_by_role("button", name="PATCH").click()
 
@@ -196,12 +197,41 @@ def test_unknown_attendee_can_be_corrected_at_once(
     attendees.fill("bbo@example.org")
     page.get_by_role("button", name="Send").click()
 
-    expect(page.get_by_role("alert")).to_have_text("Error: Unknown attendees: bbo@example.org.")
+    expect(page.get_by_role("alert")).to_contain_text("Error: Unknown attendees: bbo@example.org. Check the spelling.")
+    expect(page.get_by_role("link", name="Search for bbo")).to_have_attribute(
+        "href", f"{system.users}/users?search=bbo"
+    )
+    expect(page.locator(".has-error", has=attendees)).to_be_visible()
     expect(page.get_by_role("alert")).to_be_in_viewport()
     expect(page.get_by_text("Go to the start page")).to_have_count(0)
     attendees.fill(bob)
     page.get_by_role("button", name="Send").click()
     expect(page.get_by_text("HTTP 200 OK")).to_be_visible()
+
+
+@pytest.mark.parametrize(
+    ("service", "path"), [("availability", "/availability/common"), ("suggestions", "/suggestions")]
+)
+def test_empty_result_says_who_blocks_it_and_why(system, ann, bob, open_page, service, path):
+    requests.put(f"{system.users}{ann}/overrides/2030-01-07", json={"intervals": []}, timeout=30).raise_for_status()
+    query = f"attendees=ann@example.org,{bob}&start=2030-01-07&end=2030-01-08"
+
+    page = open_page(f"{getattr(system, service)}{path}?{query}", viewport={"width": 390, "height": 664})
+
+    expect(page.get_by_role("status")).to_contain_text("Nothing found: someone has no free time then.")
+    expect(page.get_by_role("status")).to_contain_text("Blocked by: ann@example.org (not free on these dates)")
+    expect(page.get_by_role("status")).to_be_in_viewport()
+
+
+@pytest.mark.parametrize("series", ["", "&repeat=weekly&start=2030-01-07&end=2030-12-01"])
+def test_link_from_suggestions_to_common_time_keeps_the_attendees(system, bob, open_page, series):
+    page = open_page(f"{system.suggestions}/suggestions?attendees={bob}&duration=45{series}")
+
+    page.get_by_role("link", name="Common time").click()
+
+    expect(page.get_by_role("heading", name="Common Time")).to_be_visible()
+    expect(page.locator(".response-info")).to_contain_text("HTTP 200 OK")
+    expect(page.locator(".response-info")).to_contain_text(bob)
 
 
 def test_rare_fields_are_folded_unless_they_have_a_value_or_an_error(

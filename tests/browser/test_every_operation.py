@@ -63,6 +63,7 @@ READ_CONTROLS = """form => [...form.querySelectorAll("[name]")].map(control => (
     name: control.name,
     type: control.type,
     value: control.value,
+    stored: control.dataset.stored ?? null,
     help: control.closest(".form-group").querySelector(".help-block:last-child").innerHTML,
     options: [...control.options ?? []].map(option => [option.value, option.text]),
 }))"""
@@ -297,7 +298,8 @@ class Walk:
         if operation.method != "GET":
             body = json.loads(shlex.split(self.shown["curl"])[-1])
             literals = {name: text == "true" for name, text in texts.items() if text in ("true", "false")}
-            self.expect(operation, FILLABLE, body.keys() == texts.keys() and literals.items() <= body.items(), body)
+            edited = {control["name"] for control in controls if texts[control["name"]] != control["stored"]}
+            self.expect(operation, FILLABLE, body.keys() == edited and literals.items() <= body.items(), body)
         return texts
 
     def check_delete(self, operation: Operation) -> None:

@@ -415,7 +415,7 @@ def test_browsable_api_works_under_a_session(system: System, issue: IssueToken, 
     page.wait_for_url(f"{system.users}/users/{CYD}")
     expect(page.get_by_text("HTTP 200 OK")).to_be_visible()
 
-    page.get_by_label("Content:").fill('{"name": "Sid"}')
+    page.get_by_label("Name").fill("Sid")
     page.get_by_role("button", name="PATCH").click()
     expect(page.locator(".response-info")).to_contain_text('"name": "Sid"')
     page.goto(f"{system.users}/tokens")

@@ -224,6 +224,7 @@ def test_invited_user_unmarks_an_hour(visitor, system, bob, last_target, has_sto
 def test_browsable_api_keeps_an_unsent_body(visitor, system, ann):
     body = "//form[@data-method='PATCH']//textarea"
     visitor.open(system.users + ann)
+    visitor.evaluate("document.querySelector('[name=raw-tab]').click()")
     visitor.fill(body, '{"name": "Anna"}')
 
     leave_and_go_back(visitor, "//nav//a[.='Manual']")

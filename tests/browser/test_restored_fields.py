@@ -366,13 +366,15 @@ def test_reloaded_browsable_api_has_a_sharing_rule_that_was_changed_elsewhere(vi
 @extended
 def test_reloaded_browsable_api_has_no_earlier_body_for_a_patch(visitor, system, ann):
     visitor.open(system.users + ann)
-    visitor.fill("//form[@data-method='PATCH']//textarea", '{"name": "Anna"}')
+    visitor.fill("//form[@data-method='PATCH']//input", "Anna")
+    visitor.evaluate("document.querySelector('[name=_content]').value = '{}'")
 
     requests.patch(system.users + ann, json={"name": "Annie"}, timeout=30).raise_for_status()
     visitor.reload()
 
     [body] = read_form(visitor, "#patch-generic-content-form")["_content"]
     assert json.loads(body)["name"] == "Annie"
+    assert read_form(visitor, "#patch-object-form")["name"] == ["Annie"]
 
 
 @extended

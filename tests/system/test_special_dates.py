@@ -176,6 +176,8 @@ def test_every_command_works(day: Day, tmp_path: Path) -> None:
     others = [
         ("seed_demo",),
         ("create_user", "yan@example.org", "Yan", "--availability", "Mon-Fri 9-17"),
+        ("update_user", "yan@example.org", "--timezone", "Asia/Tokyo"),
+        ("set_override", "yan@example.org", *dates, "--hours", "off"),
         ("import_users", str(file)),
         ("export_users",),
         ("list_users",),

@@ -12,11 +12,12 @@ from rest_framework.fields import empty
 from common.api.forms import TextFormat, WholeBody
 from common.api.parsers import JSONParser
 from common.domain.week import DAYS
-from user_service.timeparse import parse_ranges, parse_times
+from user_service.timeparse import parse_days, parse_ranges, parse_times
 
 MAX_TEXT_LENGTH = 5000  # the most detailed week has about 4,400 characters
 _WEEK_EXAMPLE = "Mon-Fri 9-17; Sat 10:00-12:30"
 _DAY_EXAMPLE = "9-12, 13:00-17:30"
+_WEEKDAYS_EXAMPLE = "Mon-Wed, Fri"
 _WEEK_HELP = (
     f"Days and times in the user's time zone, such as `{_WEEK_EXAMPLE}`, or JSON, such as the array `grid` of 7 "
     "days by 24 hours. Empty means never available."
@@ -25,7 +26,7 @@ _WEEK_HELP = (
 Intervals = list[dict[str, str]]
 
 
-def _parse(parse: Callable[[str], Intervals], example: str, text: str) -> Intervals:
+def _parse(parse: Callable[[str], list[Any]], example: str, text: str) -> list[Any]:
     if len(text) > MAX_TEXT_LENGTH:
         raise ValueError(f"Enter a text of at most {MAX_TEXT_LENGTH} characters.")
     try:
@@ -53,6 +54,10 @@ def _parse_availability(text: str) -> Any:
     return dict(_parse_week(text)) if text.strip() else empty
 
 
+def _parse_weekdays(text: str) -> Any:
+    return _parse(parse_days, _WEEKDAYS_EXAMPLE, text) if text.strip() else empty
+
+
 def _format_day(intervals: Iterable[Mapping[str, str]]) -> str:
     return ", ".join(f"{interval['start']}-{interval['end']}" for interval in intervals)
 
@@ -75,7 +80,10 @@ AVAILABILITY_TEXT = TextFormat(
 )
 DAY_TEXT = TextFormat(
     "Hours",
-    f"Times in the user's time zone, such as `{_DAY_EXAMPLE}`. Empty means unavailable all day.",
+    f"Times in the user's time zone, such as `{_DAY_EXAMPLE}`. Empty or `off` means unavailable all day.",
     partial(_parse, parse_times, _DAY_EXAMPLE),
     _format_day,
+)
+WEEKDAYS_TEXT = TextFormat(
+    "Days", f"Only these weekdays, such as `{_WEEKDAYS_EXAMPLE}`. Default: all of them.", _parse_weekdays, ", ".join
 )

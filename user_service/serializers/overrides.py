@@ -14,7 +14,8 @@ from common.domain import week
 from user_service.fields import DateField, RowField
 from user_service.models import Override
 from user_service.serializers.availability import FreeTimeSerializer, IntervalSerializer
-from user_service.serializers.forms import DAY_TEXT
+from user_service.serializers.forms import DAY_TEXT, WEEKDAYS_TEXT
+from user_service.services.overrides import list_dates
 
 MAX_DAYS_PER_REQUEST = 366
 
@@ -91,6 +92,8 @@ class OverrideInputSerializer(FreeTimeSerializer):
 class OverrideRangeInputSerializer(OverrideInputSerializer, DateRangeSerializer):
     """The availability on every date in a range, or on some weekdays in it."""
 
+    main_fields = ("from", "to", "intervals", "days")
+
     date = None  # type: ignore[assignment]
     days = ListField(
         child=ChoiceField(choices=week.DAYS),
@@ -98,13 +101,27 @@ class OverrideRangeInputSerializer(OverrideInputSerializer, DateRangeSerializer)
         min_length=1,
         max_length=len(week.DAYS),
         help_text="Only these weekdays. Default: all of them.",
+        style={"text_format": WEEKDAYS_TEXT},
     )
+
+    def get_fields(self) -> dict[str, Any]:
+        to_field = DateField(required=False, help_text="The last date, inclusive. Default: `from`.")
+        return {**super().get_fields(), "to": to_field}
 
     def validate_partial(self, attrs: Mapping[str, Any], errors: Mapping[str, Any]) -> Errors:
         new_errors = super().validate_partial(attrs, errors)
-        if "from" in attrs and "to" in attrs and (attrs["to"] - attrs["from"]).days >= MAX_DAYS_PER_REQUEST:
+        if "from" not in attrs or "to" in errors or "to" in new_errors:
+            return new_errors
+        first, last = attrs["from"], attrs.get("to", attrs["from"])
+        if (last - first).days >= MAX_DAYS_PER_REQUEST:
             new_errors["to"] = [ErrorDetail(f"At most {MAX_DAYS_PER_REQUEST} days at once.", code="too_many")]
+        elif "days" in attrs and not list_dates(first, last, attrs["days"]):
+            message = f"None of these weekdays is between {first:%A %Y-%m-%d} and {last:%A %Y-%m-%d}."
+            new_errors["days"] = [ErrorDetail(f"{message} Change the days or the dates.", code="no_dates")]
         return new_errors
+
+    def validate(self, attrs: dict[str, Any]) -> dict[str, Any]:
+        return {"to": attrs["from"], **super().validate(attrs)}
 
 
 class OverrideSerializer(ServiceSerializer):

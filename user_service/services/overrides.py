@@ -27,19 +27,28 @@ def select_overrides(user: User, first: date, last: date) -> UserOverrides:
     return UserOverrides(user.email, user.timezone, overrides)
 
 
+def list_dates(first: date, last: date, weekdays: Collection[str]) -> list[date]:
+    """Return the dates from `first` through `last` that are on these weekdays."""
+    dates = (first + timedelta(days=offset) for offset in range((last - first).days + 1))
+    return [day for day in dates if week.DAYS[day.weekday()] in weekdays]
+
+
 def build_range_replacement(first: date, last: date, free: int, weekdays: Collection[str] = week.DAYS) -> OverridesEdit:
     """Return an edit that sets the bitmask `free` on these weekdays from `first` through `last`."""
-    dates = (first + timedelta(days=offset) for offset in range((last - first).days + 1))
-    new_overrides = {day: free for day in dates if week.DAYS[day.weekday()] in weekdays}
+    new_overrides = dict.fromkeys(list_dates(first, last, weekdays), free)
     return lambda overrides: {**overrides, **new_overrides}
 
 
-def build_range_removal(first: date, last: date) -> OverridesEdit:
-    """Return an edit that removes the overrides from `first` through `last`."""
-    return lambda overrides: {day: free for day, free in overrides.items() if not first <= day <= last}
+def build_range_removal(first: date, last: date, weekdays: Collection[str] = week.DAYS) -> OverridesEdit:
+    """Return an edit that removes the overrides on these weekdays from `first` through `last`."""
+
+    def is_removed(day: date) -> bool:
+        return first <= day <= last and week.DAYS[day.weekday()] in weekdays
+
+    return lambda overrides: {day: free for day, free in overrides.items() if not is_removed(day)}
 
 
-def update_overrides(email: str, edit: OverridesEdit, precondition: Precondition) -> User:
+def update_overrides(email: str, edit: OverridesEdit, precondition: Precondition | None = None) -> User:
     """Apply an edit to the overrides of a user, and return the updated user.
 
     Raises:
@@ -48,7 +57,8 @@ def update_overrides(email: str, edit: OverridesEdit, precondition: Precondition
     """
 
     def get_changes(user: User) -> dict[str, Any]:
-        precondition(user)
+        if precondition:
+            precondition(user)
         overrides = edit(user.overrides)
         validate_override_count(overrides)
         return {"overrides": overrides}

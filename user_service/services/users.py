@@ -44,7 +44,7 @@ def create_user(caller: Caller, *, email: str, week: int | None = None, **profil
     return user
 
 
-def update_user(email: str, changes: Mapping[str, Any], *, precondition: Precondition) -> User:
+def update_user(email: str, changes: Mapping[str, Any], *, precondition: Precondition | None = None) -> User:
     """Change fields of a user, and return the updated user.
 
     Raises:
@@ -53,7 +53,8 @@ def update_user(email: str, changes: Mapping[str, Any], *, precondition: Precond
     """
 
     def get_changes(user: User) -> dict[str, Any]:
-        precondition(user)
+        if precondition:
+            precondition(user)
         validate_new_timezone(changes, user.timezone)
         return dict(changes)
 

@@ -16,7 +16,7 @@ from user_service.timeparse.intervals import build_intervals
 from user_service.timeparse.parts import parse_entries, parse_parts
 from user_service.timeparse.ranges import MIDNIGHT, AmbiguousRangeError, build_syntax_error, normalize_time
 
-__all__ = ["MIDNIGHT", "AmbiguousRangeError", "normalize_time", "parse_ranges", "parse_times"]
+__all__ = ["MIDNIGHT", "AmbiguousRangeError", "normalize_time", "parse_days", "parse_ranges", "parse_times"]
 
 _NO_DAY = ""  # the `day` of a range in a text without days
 
@@ -32,12 +32,25 @@ def parse_ranges(text: str) -> list[dict[str, str]]:
     return build_intervals(build_groups(parse_entries(text)))
 
 
-def parse_times(text: str) -> list[dict[str, str]]:
-    """Like `parse_ranges`, for a text without days, such as `9-12 and 2pm to 3:30pm`."""
-    ranges = []
+def parse_days(text: str) -> list[str]:
+    """Parse a text that has only days, such as `Mon-Wed, Fri`. Raise ValueError with a message for the user."""
+    days: list[str] = []
     for part in parse_parts(text):
+        if part.has_times or not part.days:
+            raise ValueError(f"{part.text!r} is no day.")
+        days += part.days
+    return list(dict.fromkeys(days))
+
+
+def parse_times(text: str) -> list[dict[str, str]]:
+    """Like `parse_ranges`, for a text without days, such as `9-12 and 2pm to 3:30pm`, or `off`."""
+    parts = list(parse_parts(text))
+    ranges = []
+    for part in parts:
         if part.days:
             raise ValueError("These times are for the dates above, so leave out the days of the week.")
+        if part.is_off and len(parts) == 1:
+            return []
         if part.range is None:
             raise build_syntax_error(part.text)
         ranges.append(part.range)

@@ -71,17 +71,24 @@ def inline_code(text: str) -> SafeString:
 def main_endpoints(request: HttpRequest, response: HttpResponse) -> list[tuple[MainEndpoint, str]]:
     """Return the main endpoint of each service with its URL, which is "" if this browser cannot reach the service.
 
-    On a result of common time, the URL of suggestions continues with the same query.
+    On a result of common time or of suggestions, the URL of the other one continues with the same query.
     """
     urls = {
         endpoint: get_service_url(request, endpoint.service, endpoint.path)
         for endpoint in (_USERS, _COMMON_TIME, _SUGGESTIONS)
     }
-    is_common_time = request.path == urls[_COMMON_TIME] and response.status_code == HTTPStatus.OK
     query = {name: values for name, values in request.GET.lists() if name in _SHARED_PARAMETERS}
-    if is_common_time and query and urls[_SUGGESTIONS]:
-        urls[_SUGGESTIONS] += "?" + urlencode(query, doseq=True, safe="/@:,")
+    if "repeat" in request.GET:
+        query.pop("end", None)  # the window of a series can be too long for common time
+    for current, other in ((_COMMON_TIME, _SUGGESTIONS), (_SUGGESTIONS, _COMMON_TIME)):
+        if request.path == urls[current] and response.status_code == HTTPStatus.OK and query and urls[other]:
+            urls[other] += "?" + urlencode(query, doseq=True, safe="/@:,")
     return list(urls.items())
+
+
+@register.simple_tag
+def user_service_url(request: HttpRequest, path: str) -> str:
+    return get_service_url(request, "user-service", path)
 
 
 @register.simple_tag

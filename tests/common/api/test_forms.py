@@ -45,7 +45,7 @@ class SampleSerializer(StrictSerializer):
         ("numbers", "omit", empty),
         ("numbers", "one", "one"),
         ("unknown", "7", "7"),
-        ("csrfmiddlewaretoken", "a", empty),
+        ("unknown", "", ""),
     ],
 )
 def test_text_gets_the_json_type_of_its_field(name: str, text: str, value: Any) -> None:

@@ -66,7 +66,7 @@ def test_page_names_the_mistake_and_offers_no_json_with_the_text(
 
     page = form.submit(client, text)
 
-    [banner] = re.findall('role="alert">(.*?)</p>', page.text)
+    [banner] = re.findall('role="alert">(.*?)</div>', page.text, re.DOTALL)
     assert mistake in html.unescape(banner)
     assert "<pre>curl" not in page.text
     assert read_raw_body(page) == raw_body_before

@@ -141,13 +141,12 @@ def test_invalid_input_changes_nothing(
 @pytest.mark.parametrize(
     ("bounds", "error"),
     [
-        ({"from": "2026-12-24"}, ("to", "required")),
         ({"to": "2026-12-24"}, ("from", "required")),
         ({"from": "2026-12-24", "to": "2026-12-23"}, ("to", "invalid_range")),
         ({"from": "2026-01-01", "to": "2027-01-02"}, ("to", "too_many")),
     ],
 )
-def test_range_needs_both_ends_in_order(
+def test_range_needs_a_start_and_no_earlier_end(
     client: APIClient, ann: dict[str, Any], bounds: dict[str, str], error: tuple[str, str]
 ) -> None:
     assert get_field_errors(client.post(OVERRIDES_PATH, bounds | AWAY, format="json")) == [error]

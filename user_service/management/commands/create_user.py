@@ -8,6 +8,8 @@ from common.domain.timezones import DEFAULT_TIMEZONE
 from common.management.base import ServiceCommand
 from user_service.access.models import ADMINISTRATOR
 from user_service.audit import identify_user
+from user_service.exceptions import EmailTaken
+from user_service.management.options import add_availability_argument, parse_text_option
 from user_service.serializers.forms import AVAILABILITY_TEXT
 from user_service.serializers.users import UserCreateSerializer, UserSerializer
 from user_service.services.users import create_user
@@ -26,21 +28,19 @@ class Command(ServiceCommand):
         parser.add_argument("email", metavar="EMAIL")
         parser.add_argument("name", metavar="NAME")
         parser.add_argument("--timezone", default=DEFAULT_TIMEZONE, help="An IANA time zone. Default: %(default)s.")
-        parser.add_argument(
-            "--availability", action="append", default=[], metavar="TEXT", help=AVAILABILITY_TEXT.help_text
-        )
+        add_availability_argument(parser)
 
     def handle(self, *args: Any, **options: Any) -> None:
         data = {name: options[name] for name in ("email", "name", "timezone")}
-        try:
-            data["availability"] = AVAILABILITY_TEXT.parse("\n".join(options["availability"]))
-        except ValueError as exc:
-            raise CommandError(f"availability: {exc}") from None
+        data["availability"] = parse_text_option("availability", AVAILABILITY_TEXT, *options["availability"])
         serializer = UserCreateSerializer(data=data)
         serializer.is_valid(raise_exception=True)
         fields = serializer.validated_data
         availability = fields.pop("availability", {})
-        user = create_user(ADMINISTRATOR, week=availability.get("free"), **fields)
+        try:
+            user = create_user(ADMINISTRATOR, week=availability.get("free"), **fields)
+        except EmailTaken as exc:
+            raise CommandError(f"{exc.detail} To change that user, run update_user.") from None
         self.log_change("created", identify_user(user.id))
         if options["json"]:
             self.write_json(UserSerializer(user).data)

@@ -18,9 +18,9 @@ def submit(client: APIClient, path: str, headers: dict[str, str], **fields: str)
 
 
 def test_form_of_the_browsable_api_creates_a_user(client: APIClient) -> None:
-    fields = {"email": "eve@example.org", "name": "Eve", "timezone": "", "csrfmiddlewaretoken": "x"}
+    fields = {"email": "eve@example.org", "name": "Eve", "timezone": ""}
 
-    response = submit(client, "/users?limit=5", {"Origin": OWN_ORIGIN}, **fields)
+    response = submit(client, "/users", {"Origin": OWN_ORIGIN}, **fields)
 
     assert (response.status_code, response["Location"]) == (201, "/users/eve@example.org")
     assert client.get("/users/eve@example.org").json()["timezone"] == "UTC"

@@ -30,6 +30,9 @@ class ScheduleView(OrganizerView):
     def get_example(self) -> Mapping[str, Any]:
         return examples.build_slot(store.get(self.kwargs["event_id"]).event.as_poll, timezone.now())
 
+    def get_stored_etag(self, request: Request, *args: Any, **kwargs: Any) -> str | None:
+        return store.get(kwargs["event_id"]).etag(timezone.now())
+
     def get_stored_values(self, request: Request, *args: Any, **kwargs: Any) -> Mapping[str, Any] | None:
         """Show a series from its first date. The API shows the next one, and a change from there drops past dates."""
         event = store.get(kwargs["event_id"]).event
