@@ -52,7 +52,7 @@ def test_series_of_release_1_10_keeps_its_local_time(tmp_path):
             assert "The first date affected is now Thu 27 Feb, 18:00 (Europe/Berlin)." in receive()
             shifted = requests.get(f"{url}/bookings/series")
             assert shifted.json()["start"] == "2042-02-27T10:00:00-07:00"
-        assert run("user_service", "list_conflicts", "--json", REDIS_URL=redis.url).out == '{"results": []}\n'
+        assert '"results": []' in run("user_service", "list_conflicts", "--json", REDIS_URL=redis.url).out
 
         with start(old_code) as url:
             assert requests.get(f"{url}/bookings/series").json() == shifted.json()

@@ -4,6 +4,8 @@ from collections.abc import Sequence
 from typing import Any
 
 from common.api.validators import validate_new_timezone
+from common.domain import group
+from common.domain.intervals import Interval, subtract
 from user_service.access.models import Caller, Scope
 from user_service.exceptions import HiddenUsers, UnknownUser
 from user_service.ical import writer
@@ -54,6 +56,16 @@ def get_visible_availability(
         raise HiddenUsers(hidden)
     # Sorting conceals which of the emails belong to hidden users.
     return visible, sorted(unknown + hidden)
+
+
+def explain_unavailable(user: Availability, time: Sequence[Interval]) -> str:
+    """Return why a user is not free throughout these sorted intervals, as a blocker's reason in common time."""
+    start, end = time[0][0], time[-1][1]
+    if not subtract(time, user.compute_available(start, end)):
+        return group.CALENDAR
+    if not subtract(time, user._replace(overrides={}).compute_available(start, end)):
+        return group.DATE
+    return group.WEEK if user.has_week else group.UNSET
 
 
 def replace_availability(

@@ -23,7 +23,7 @@ def test_unknown_users_exit_with_1_and_the_others_are_deleted(client: APIClient)
     deleted = call("delete_user", NOBODY, ANN, "--yes", "--json")
 
     assert (deleted.code, deleted.err) == (1, f"CommandError: There is no user with the email {NOBODY}.\n")
-    assert json.loads(deleted.out) == {"deleted": [ANN], "unknown": [NOBODY], "organized": []}
+    assert json.loads(deleted.out) == {"deleted": [ANN], "unknown": [NOBODY], "organized": [], "meetings": []}
     assert client.get(f"/users/{ANN}").status_code == 404
 
 

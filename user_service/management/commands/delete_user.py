@@ -1,14 +1,19 @@
 """Delete users."""
 
+from collections.abc import Iterable
 from typing import Any
 
+from django.conf import settings
 from django.core.management.base import CommandError, CommandParser
+from django.utils.module_loading import import_string
 
 from common.api.emails import normalize_email
 from common.api.exceptions import ServiceUnavailable
 from common.management.base import ServiceCommand
 from user_service.audit import identify_user
 from user_service.exceptions import UnknownUser
+from user_service.management.inspection import Section
+from user_service.models import User
 from user_service.services.deletion import delete_user, get_users_to_delete, remove_references
 from user_service.store.persistence import has_replicas, rewrite_append_only_files
 
@@ -22,7 +27,7 @@ class Command(ServiceCommand):
         "events that continue without their organizer. If it is interrupted, run it again.\n"
         "An email that has no user is still removed from these places, which completes a DELETE /users/{email}.\n"
         "Finally, it makes Redis rewrite its append-only file, and warns if that fails.\n"
-        "On a terminal, it prompts for confirmation.\n\n"
+        "It first lists their upcoming meetings. On a terminal, it then prompts for confirmation.\n\n"
         "Exit codes: 0 if all are deleted, 1 if some do not exist (the others are deleted) or if you do not confirm,\n"
         "2 if there is no terminal and --yes is missing."
     )
@@ -34,12 +39,13 @@ class Command(ServiceCommand):
 
     def handle(self, *args: Any, **options: Any) -> None:
         emails = list(dict.fromkeys(options["emails"]))
+        self.as_json = options["json"]
+        meetings = self._report_meetings(filter(None, get_users_to_delete(emails).values()))
         if not options["yes"]:
             self.confirm(f"Delete {', '.join(emails)} and everything that belongs to them?")
 
-        self.as_json = options["json"]
         self.organizers_by_url: dict[str, str] = {}  # of the events that continue without them
-        users_by_email = get_users_to_delete(emails)
+        users_by_email = get_users_to_delete(emails)  # again, because the prompt may have waited for long
         for user in users_by_email.values():  # a command that is killed cannot log afterwards
             self.log_change("started", identify_user(user.id if user else ""))
 
@@ -59,13 +65,26 @@ class Command(ServiceCommand):
 
         if self.as_json:
             organized = [{"organizer": email, "url": url} for url, email in self.organizers_by_url.items()]
-            self.write_json({"deleted": deleted, "unknown": unknown, "organized": organized})
+            self.write_json({"deleted": deleted, "unknown": unknown, "organized": organized, "meetings": meetings})
         else:
             for email in deleted:
                 self.write(f"deleted {email}")
         self._erase_from_disk()
         if unknown:
             raise CommandError(f"There is no user with the email {', '.join(unknown)}.")
+
+    def _report_meetings(self, users: Iterable[User]) -> list[dict[str, Any]]:
+        """Print the upcoming meetings of the users, and return them as JSON objects."""
+        if not settings.UPCOMING_MEETINGS_LOOKUP:
+            return []
+        records = []
+        for user in users:
+            section: Section = import_string(settings.UPCOMING_MEETINGS_LOOKUP)(user)
+            records += [{"email": user.email, **record} for record in section.records]
+            if section.rows and not self.as_json:
+                self.write(f"These meetings lose {user.email}:")
+                self.write_table(section.columns, section.rows)
+        return records
 
     def _erase_from_disk(self) -> None:
         """A failure is only a warning, because the exit code tells whether the users are deleted."""

@@ -120,8 +120,11 @@ def test_interrupted_command_has_written_an_audit_line_and_the_remedy(team: Team
         raise KeyboardInterrupt
 
     caplog.clear()
-    with pytest.raises(KeyboardInterrupt):
-        run_with_pause(partial(call_command, "delete_user", BOB, "--yes"), 12, press_ctrl_c)
+    for step in range(12, 100, 12):  # until it is past listing the meetings, which changes nothing
+        with pytest.raises(KeyboardInterrupt):
+            run_with_pause(partial(call_command, "delete_user", BOB, "--yes"), step, press_ctrl_c)
+        if "started" in caplog.text:
+            break
 
     assert "Run this command again" in capsys.readouterr().err
     assert get_audit_lines(caplog) == [f"command delete_user started object user:{team.bob_id}"]
@@ -196,8 +199,9 @@ def test_typed_title_keeps_a_removed_attendee(team: Team) -> None:
 def test_command_prints_the_events_that_lose_their_organizer(team: Team, api_request: Any) -> None:
     event_ids = {id_of(team.by_bob), id_of(team.only_organized)}
 
-    *organized, last_line = call("delete_user", BOB, "--yes").out.splitlines()
+    *lines, last_line = call("delete_user", BOB, "--yes").out.splitlines()
 
+    organized = [line for line in lines if "organizer" in line]
     assert {id_of(line) for line in organized} == event_ids
     assert all(line.startswith(f"continues without its organizer {BOB}: http") for line in organized)
     assert last_line == f"deleted {BOB}"

@@ -1,46 +1,83 @@
-"""List the users who are expected at two meetings at once."""
+"""List the meetings that users cannot attend any more."""
 
 from typing import Any
 
 from common.domain.timezones import get_timezone
 from common.management.base import ServiceCommand
-from user_service.contrib.events.management.inspection import USERS_PER_PAGE, summarize_event
-from user_service.contrib.events.services.meetings import MeetingConflict, find_conflicts
-from user_service.management.inspection import format_interval, serialize_interval
+from user_service.contrib.events.management.inspection import REASONS, USERS_PER_PAGE, summarize_event
+from user_service.contrib.events.models import Event, Slot
+from user_service.contrib.events.services.conflicts import (
+    OTHER_MEETING,
+    MeetingOverlap,
+    Unavailability,
+    compute_overlaps,
+    find_unavailability,
+    iter_upcoming_meetings,
+)
+from user_service.management.inspection import EMPTY_CELL, format_interval, serialize_interval
+from user_service.models import User
 from user_service.store import users
 
-COLUMNS = ("email", "next overlap", "overlaps", "title", "id or link", "other title", "other id or link")
+COLUMNS = ("email", "next", "dates", "title", "id or link", "other title", "other id or link", "reason")
 
 
 class Command(ServiceCommand):
-    """Only reports: which of two meetings gives way is for their organizers to decide."""
+    """Only reports: what gives way is for the organizers to decide."""
 
     help = (
-        "List the users who have overlapping upcoming meetings, with one line for each user and pair of meetings. "
-        "Run it after an update of the time zone rules. It scans all users, and changes nothing.\n\n"
+        "List the upcoming meetings at which a user is not free: because of another meeting, an override, a calendar\n"
+        "or their weekly availability. Run it after you have changed one of these, or updated the time zone rules.\n"
+        "It scans all users, and changes nothing.\n\n"
         "Times are in the user's time zone. Anyone who has the link of an event can open it, so share it with care."
     )
 
     def handle(self, *args: Any, **options: Any) -> None:
-        conflicts = list(self.track_pages(map(find_conflicts, users.iter_pages(USERS_PER_PAGE)), "Conflicts"))
+        overlaps: list[MeetingOverlap] = []
+        unavailable: list[Unavailability] = []
+        pages = (list(iter_upcoming_meetings(page)) for page in users.iter_pages(USERS_PER_PAGE))
+        for user, meetings in self.track_pages(pages, "Users with meetings"):
+            overlaps += compute_overlaps(user, meetings)
+            unavailable += [item for item in find_unavailability(user, meetings) if item.reason != OTHER_MEETING]
+
         if options["json"]:
-            self.write_json({"results": [_serialize(conflict) for conflict in conflicts]})
-        else:
-            self.write_table(COLUMNS, [_build_row(conflict) for conflict in conflicts])
+            self.write_json(
+                {
+                    "results": list(map(_serialize_overlap, overlaps)),
+                    "unavailable": list(map(_serialize_unavailability, unavailable)),
+                }
+            )
+            return
+        rows = [_build_row(pair.user, pair.overlaps, OTHER_MEETING, *pair.events) for pair in overlaps]
+        rows += [_build_row(item.user, item.slots, item.reason, item.event) for item in unavailable]
+        self.write_table(COLUMNS, sorted(rows, key=lambda row: row[0]))
 
 
-def _serialize(conflict: MeetingConflict) -> dict[str, Any]:
-    tz = get_timezone(conflict.user.timezone)
+def _serialize_overlap(pair: MeetingOverlap) -> dict[str, Any]:
+    tz = get_timezone(pair.user.timezone)
     return {
-        "email": conflict.user.email,
-        "overlaps": [serialize_interval(overlap, tz) for overlap in conflict.overlaps],
-        "meetings": [summarize_event(event) for event in conflict.events],
+        "email": pair.user.email,
+        "overlaps": [serialize_interval(overlap, tz) for overlap in pair.overlaps],
+        "meetings": [summarize_event(event) for event in pair.events],
     }
 
 
-def _build_row(conflict: MeetingConflict) -> list[str]:
-    user, events, overlaps = conflict
-    row = [user.email, format_interval(overlaps[0], get_timezone(user.timezone)), str(len(overlaps))]
-    for summary in map(summarize_event, events):
-        row += [summary["title"], summary["url"] or summary["id"]]
-    return row
+def _serialize_unavailability(item: Unavailability) -> dict[str, Any]:
+    tz = get_timezone(item.user.timezone)
+    return {
+        "email": item.user.email,
+        "because": item.reason,
+        "slots": [serialize_interval(slot, tz) for slot in item.slots],
+        "meeting": summarize_event(item.event),
+    }
+
+
+def _build_row(user: User, slots: list[Slot], reason: str, event: Event, other_event: Event | None = None) -> list[str]:
+    next_time = format_interval(slots[0], get_timezone(user.timezone))
+    return [user.email, next_time, str(len(slots)), *_describe(event), *_describe(other_event), REASONS[reason]]
+
+
+def _describe(event: Event | None) -> list[str]:
+    if event is None:
+        return [EMPTY_CELL, EMPTY_CELL]
+    summary = summarize_event(event)
+    return [summary["title"], summary["url"] or summary["id"]]

@@ -18,7 +18,8 @@ class Command(ServiceCommand):
     """Reads the user's reservations, so it needs no scan of events."""
 
     help = (
-        "List the scheduled polls and the bookings that a user attends, by their next date. A series is one line.\n\n"
+        "List the scheduled polls and the bookings that a user attends, by their next date. A series is one line.\n"
+        "The last column marks the upcoming dates on which the user is no longer free.\n\n"
         "Times are in the user's time zone. Anyone who has the link of an event can open it, so share it with care."
     )
 
@@ -31,8 +32,8 @@ class Command(ServiceCommand):
         user = users.get(options["email"])
         tz = get_timezone(user.timezone)
         start, _ = get_day_bounds(options["from_date"] or timezone.now().astimezone(tz).date(), tz)
-        occurrences = [Occurrence(meeting.slots[0], meeting) for meeting in get_user_meetings(user, start)]
-        section = build_meeting_section(occurrences, tz, "next")
+        occurrences = [Occurrence(meeting.slots, meeting) for meeting in get_user_meetings(user, start)]
+        section = build_meeting_section(user, occurrences, "next")
         if options["json"]:
             self.write_json({"results": section.records})
         else:
