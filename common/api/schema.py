@@ -55,6 +55,11 @@ _PROBLEM_SCHEMA = {
             "description": "The dates of a series on which participants are unavailable, if that is the error.",
             "additionalProperties": {"type": "array", "items": {"type": "string", "format": "date"}},
         },
+        "because": {
+            "type": "object",
+            "description": "Why attendees of a booking are not free, as in common time, if that is the error.",
+            "additionalProperties": {"type": "string"},
+        },
         "slot": {
             "type": "object",
             "description": "The scheduled time of an event, if that is why it accepts no responses.",

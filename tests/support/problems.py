@@ -4,7 +4,7 @@ from typing import Any
 
 CONTENT_TYPE = "application/problem+json"
 REQUIRED_MEMBERS = {"type", "title", "status", "detail", "instance", "request_id"}
-OPTIONAL_MEMBERS = {"errors", "unknown_attendees", "hidden_attendees", "slot", "people", "absences"}
+OPTIONAL_MEMBERS = {"errors", "unknown_attendees", "hidden_attendees", "slot", "people", "absences", "because"}
 
 
 def assert_problem(response: Any, status: int, detail: str = "", *, code: str = "") -> dict[str, Any]:

@@ -64,6 +64,7 @@ class NotFree(Conflict):
     """Some participants have conflicts.
 
     The extra member `people` has their names. For a series, `absences` has the dates that each of them would miss.
+    For an API booking, `because` has their reasons. The link or key of an event does not reveal those.
     """
 
     default_code = "not-free"

@@ -209,3 +209,14 @@ def test_use_of_the_scope_is_in_the_audit_log(
         ["PUT", "/bookings/<str:booking_id>", "201"],
         ["GET", "/users/<path:email>/meetings", "200"],
     ]
+
+
+def test_reason_for_a_conflict_is_shown_only_while_the_user_shares(bot, share, api_request):
+    assert api_request("PUT", "/bookings/talk", bot, build_booking(BOB)).status_code == 201
+
+    visible = api_request("PUT", "/bookings/other", bot, build_booking(BOB))
+    share("nobody")
+    hidden = api_request("PUT", "/bookings/other", bot, build_booking(BOB))
+
+    assert assert_problem(visible, 409, code="not-free")["because"] == {BOB: "calendar"}
+    assert "because" not in assert_problem(hidden, 404, code="unknown-attendees")

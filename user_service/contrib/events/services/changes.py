@@ -15,6 +15,7 @@ from user_service.contrib.events.identifiers import normalize_name
 from user_service.contrib.events.models import EventAggregate, Slot, changes
 from user_service.contrib.events.models.changes import Conflicts, Gains, IfBusy, Outcome
 from user_service.contrib.events.services.availability import get_gain_conflicts
+from user_service.contrib.events.services.reasons import explain_conflicts
 from user_service.contrib.events.services.reservations import hold_reservations, sync_reservations
 
 MAX_ATTEMPTS = 20
@@ -63,7 +64,11 @@ def change_meeting(
         gains = get_gains(old, new, now)
         find_conflicts = partial(_find_conflicts, old, new, ignored_booking=ignored_booking)
         busy = find_conflicts(gains)
-        check_outcome(changes.resolve(old, new, busy, if_busy, now))
+        outcome = changes.resolve(old, new, busy, if_busy, now)
+        if outcome.blocking and new.event.api_booking:  # its callers may read the availability of every attendee
+            because = explain_conflicts(outcome.blocking, gains, now)
+            raise _build_not_free_error(new, outcome.blocking, because=because)
+        check_outcome(outcome)
 
         free = _without_conflicts(gains, busy)
         commit = partial(store.update, event_id, partial(edit_as_checked, gains, busy), default=default)
@@ -118,14 +123,14 @@ def _get_slots_by_email(aggregate: EventAggregate, gains: Gains) -> dict[str, li
     return {email: sorted(own_slots) for email, own_slots in slots.items()}
 
 
-def _build_not_free_error(aggregate: EventAggregate, conflicts: Conflicts) -> NotFree:
+def _build_not_free_error(aggregate: EventAggregate, conflicts: Conflicts, **extra: object) -> NotFree:
     event, names = aggregate.event, list(conflicts)
     detail = _format_not_free(aggregate, names)
     if not event.series:
-        return NotFree(detail, people=names)
+        return NotFree(detail, people=names, **extra)
     dates = {slot: day.isoformat() for day, slot in event.meetings_by_date.items()}
     absences = {name: [dates[slot] for slot in slots] for name, slots in conflicts.items()}
-    return NotFree(detail, people=names, absences=absences)
+    return NotFree(detail, people=names, absences=absences, **extra)
 
 
 def _format_not_free(aggregate: EventAggregate, names: Sequence[str]) -> str:
