@@ -255,6 +255,15 @@ def test_rare_fields_are_folded_unless_they_have_a_value_or_an_error(
     expect(limit).to_be_visible()
 
 
+def test_search_on_a_later_page_starts_at_the_first_user(system, ann, bob, open_page):
+    page = open_page(requests.get(f"{system.users}/users?limit=1", timeout=30).json()["next"])
+
+    page.get_by_label("Search").fill("ann@")
+    page.get_by_role("button", name="Send").click()
+
+    expect(page.locator(".response-info")).to_contain_text("ann@example.org")
+
+
 def test_format_menu_works(system: System, ann: str, open_page: OpenPage) -> None:
     page = open_page(f"{system.users}{ann}")
     page.get_by_role("button", name="Formats").click()
