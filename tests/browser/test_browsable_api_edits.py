@@ -159,6 +159,29 @@ def test_page_that_back_shows_undoes_no_later_change(visitor, system, ann):
 
 
 @extended
+@pytest.mark.parametrize("was_saved", [False, True], ids=["opened", "saved"])
+def test_week_from_the_page_cache_undoes_no_later_change(visitor, week, was_saved):
+    visitor.open(week)
+    if was_saved:
+        assert submit(visitor, "PUT") == 200
+    visitor.fill(control("intervals"), "Tue 9-17")
+    visitor.evaluate("window.isCached = true")
+    visitor.click("//nav//a[.='User']")
+    set_friday(week)
+
+    visitor.back()
+
+    if visitor.evaluate("window.isCached"):
+        assert read(visitor, control("intervals")) == "Tue 9-17"
+        assert submit(visitor, "PUT") == 412
+    else:  # the new ETag must come with the new week
+        assert was_saved or isinstance(visitor, SeleniumVisitor)
+        assert read(visitor, control("intervals")) == "Fri 10:00-11:00"
+        assert submit(visitor, "PUT") == 200
+    assert fetch_days(week) == ["friday"]
+
+
+@extended
 def test_raw_data_undoes_no_change_from_another_tab(visitor, week):
     visitor.open(week)
     visitor.evaluate("document.querySelector('[name=raw-tab]').click()")
@@ -263,6 +286,19 @@ def test_duration_with_a_colon_is_an_error(visitor, system, bob):
 
     assert "duration" in read(visitor, ALERT, "textContent")
     assert read(visitor, "//*[contains(@class, 'has-error')]//input") == "1:30"
+
+
+@extended
+def test_length_with_a_colon_is_an_error_in_find_a_time(visitor, system, ann, bob):
+    length = "//*[@name='other_duration']"
+    visitor.open(f"{system.suggestions}/find?attendees=ann@example.org,{bob}")
+    visitor.evaluate("document.querySelectorAll('details').forEach((each) => { each.open = true; })")
+    visitor.fill(length, "1:30")
+
+    visitor.click("//form[@class='search']//button[not(@type='button')]")
+
+    visitor.wait_for(text("Enter a whole number"))
+    assert read(visitor, length) == "1:30"
 
 
 @extended

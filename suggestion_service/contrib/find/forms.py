@@ -59,7 +59,7 @@ class FindForm(AvailabilityQueryForm):
         min_value=1,
         max_value=MAX_DURATION_MINUTES,
         required=False,
-        widget=forms.NumberInput(attrs={"inputmode": "numeric"}),
+        widget=forms.TextInput(attrs={"inputmode": "numeric"}),  # a number input would turn 1:30 into 130
     )
     repeat = forms.CharField(
         label=gettext_lazy("How often?"),

@@ -102,6 +102,15 @@ def test_suggestion_moves_the_meeting_and_changes_its_length_once_confirmed(
     assert api_request("GET", path.replace("event", "events")).json()["slot"] == at(8, 14, length=2)
 
 
+def test_length_with_a_colon_reaches_the_server_and_is_an_error(organizer):
+    path = book(organizer, [ANN, BEN])
+
+    page = confirm(organizer, path, open_suggestion(organizer, path, **at(8, 14)), duration="1:30")
+
+    assert "Enter a whole number" in page.text
+    assert '<input type="text" name="duration" value="1:30"' in page.text  # a number input would drop the colon
+
+
 def test_suggestion_in_the_repeated_hour_keeps_its_offset(
     organizer: Client, create_user: Any, api_request: Any
 ) -> None:

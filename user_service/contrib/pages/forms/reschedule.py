@@ -31,7 +31,7 @@ class RescheduleForm(SerializerForm):
         min_value=1,
         max_value=MAX_DURATION_MINUTES,
         required=False,
-        widget=forms.NumberInput(attrs={"inputmode": "numeric"}),
+        widget=forms.TextInput(attrs={"inputmode": "numeric"}),  # a number input would turn 1:30 into 130
     )
     until = forms.CharField(label=gettext_lazy("Until"), required=False, widget=DateInput)
     timezone = forms.CharField(required=False, widget=forms.HiddenInput)
