@@ -26,7 +26,10 @@ _README = "README.md"
 _NON_ANCHOR_CHARACTERS = re.compile(r"[^\w\- ]")  # as on GitHub
 _TITLE_TOKEN_COUNT = 3  # heading_open, inline, heading_close
 # Released URLs of the manual keep working. This maps the folder in such a URL to the one that has the README now.
-_MOVED_FOLDERS = {"common/contrib/people": "common/contrib/pages"}
+_MOVED_FOLDERS = {
+    "common/contrib/people": "common/contrib/pages",
+    "user_service/contrib/events/owners": "user_service/contrib/events",
+}
 
 
 class Group(StrEnum):

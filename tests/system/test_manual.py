@@ -21,18 +21,10 @@ def test_a_page_is_the_readme_without_its_comments(system: System) -> None:
     assert "<!--" not in page
 
 
-def test_released_anchors_of_moved_sections_lead_to_their_new_page(system: System) -> None:
-    path = "/manual/user_service/contrib/events"
-    page = requests.get(system.users + path, timeout=30).text
+def test_released_page_on_owners_leads_to_the_section_that_replaces_it(system: System) -> None:
+    page = requests.get(f"{system.users}/manual/user_service/contrib/events/owners", timeout=30).text
 
-    assert re.findall(rf'<a id="([^"]+)"></a><a href="{path}/owners#\1">', page) == [
-        "dora-marks-her-hours",
-        "someone-renames-her-response",
-        "ann-schedules-the-meeting",
-        "ann-hands-the-response-over",
-        "dora-answers-with-her-week-instead",
-        "ann-answers-her-own-poll",
-    ]
+    assert 'id="whose-response-it-is"' in page
 
 
 def test_index_groups_the_pages(system: System) -> None:
