@@ -180,7 +180,7 @@ def test_invitation_has_the_participation_status_and_no_rsvp(
     assert get_vevent(messages["ben@example.org"])["ORGANIZER"].params["CN"] == "W2Meet"
 
 
-def test_calendar_entry_has_the_body_and_the_link_to_decline_with_its_warning(
+def test_calendar_entry_has_the_body_and_says_how_to_decline(
     lunch: Any, respond: Any, subscribe: Any, schedule: Any, receive_emails: Any
 ) -> None:
     subscribe(lunch, respond(lunch, "Ben"), "ben@example.org")
@@ -191,8 +191,8 @@ def test_calendar_entry_has_the_body_and_the_link_to_decline_with_its_warning(
     description = get_vevent(message)["DESCRIPTION"]
     assert description.splitlines()[:-3] == text.splitlines()[:-5]  # without the links and the notes on them
     [button_link] = re.findall(r'href="([^"]+)"[^>]*>View meeting<', message.get_body(("html",)).get_content())
-    assert description.splitlines()[-3] == f"View meeting / Decline: {button_link}"
-    assert description.splitlines()[-1] == "Don’t forward this email: anyone with the link can answer for you."
+    assert description.splitlines()[-3] == f"View meeting: {button_link.partition('/mail')[0]}"
+    assert "get it again on the meeting’s page" in description.splitlines()[-1]
     assert 'name="remove" value="Ben"' in Client().get(extract_link_path(button_link)).text
 
 

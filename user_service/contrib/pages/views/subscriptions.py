@@ -78,7 +78,7 @@ class SubscriptionView(ConfirmView):
         credentials = authentication.get_visitor_credentials(self.request, aggregate)
         is_organizer = credentials.is_organizer(event)
         participant = credentials.get_own_participant(aggregate)
-        if event.rules.takes_responses and not (is_organizer or participant):
+        if not (event.slot or is_organizer or participant):
             return super().get(self.request, event_id)  # the visitor has to respond first
 
         credentials.check_rate_limit(RateLimit.EMAIL)
@@ -100,7 +100,7 @@ class SubscriptionView(ConfirmView):
                 language=language,
                 participant_key=_get_participant_key(aggregate, credentials.key),
             )
-        else:  # an unidentified visitor of a booking, who may be an attendee without the link to decline
+        else:  # an unidentified visitor of a meeting, who may be an attendee without the link to decline
             subscriptions.resend_unsubscribe_link(aggregate, email)
             # The message is the same for every address, so that it does not reveal who is invited.
             text = gettext("If %(email)s is invited, we’ll send it the link again. Nobody else gets an email.")
