@@ -6,6 +6,10 @@ from django.dispatch import Signal
 # UserChange. Each receiver returns a Transaction on the event's bucket, which is written atomically with the event.
 event_users_changing = Signal()
 
+# An update of an event is about to be saved. Arguments: `old` and `new`, which are aggregates. The one receiver returns
+# `new` with the subscriptions that the update brings about.
+event_updating = Signal()
+
 # A new key has ended the subscription of a guest, who still attends. Arguments: `event_id` and `email`.
 subscription_ended = Signal()
 

@@ -7,6 +7,7 @@ from django.core.checks import register
 from user_service import signals
 from user_service.contrib.events.signals import (
     event_sections_requested,
+    event_updating,
     event_users_changing,
     resend_requested,
     subscription_ended,
@@ -32,6 +33,7 @@ class NotificationsConfig(AppConfig):
         event_sections_requested.connect(inspection.build_recipient_section)
         resend_requested.connect(inspection.resend_invitation)
         subscription_ended.connect(subscriptions.end_without_cancellation)
+        event_updating.connect(subscriptions.subscribe_reserved_users)
         if not settings.MAIL_URL:
             return
 

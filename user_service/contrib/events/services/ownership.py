@@ -4,6 +4,7 @@ from dataclasses import replace
 
 from django.conf import settings
 
+from common.web.i18n import get_language_tag
 from user_service.access.models import Caller
 from user_service.contrib.events.identifiers import build_keyless_digest, generate_key, hash_key
 from user_service.contrib.events.models import Event, EventAggregate, Owner, Participant
@@ -21,12 +22,39 @@ def get_user_without_response(aggregate: EventAggregate, caller: Caller | None) 
     return user
 
 
+def get_existing_owners(aggregate: EventAggregate) -> set[Owner]:
+    """Return the owners of the responses. Marked hours may still name a user who was deleted through the API."""
+    owners = {owner for owner, _ in aggregate.reserving_participants}
+    user_ids = users.get_ids([owner.email for owner in owners]) if owners else {}
+    return {owner for owner in owners if user_ids.get(owner.email) == owner.id}
+
+
+def is_organizers_own(aggregate: EventAggregate, participant: Participant) -> bool:
+    """Return whether the organizer's account owns this response.
+
+    Earlier releases also stored the organizer's key for the users whom a program added with it.
+    """
+    event = aggregate.event
+    if not (participant.owner and event.has_organizer_key(participant)):
+        return False
+    if event.creator_id:
+        return participant.owner.id == event.creator_id
+    return sum(map(event.has_organizer_key, aggregate.participants.values())) == 1
+
+
+def without_borrowed_key(aggregate: EventAggregate, participant: Participant) -> Participant:
+    """Take the organizer's key from the response of another user, who must not get the organizer's emails."""
+    is_borrowed = aggregate.event.has_organizer_key(participant) and not is_organizers_own(aggregate, participant)
+    return replace(participant, key_digest=_build_unmatched_digest()) if is_borrowed else participant
+
+
 def give_to_user(event: Event, participant: Participant, user: User, credentials: Credentials) -> Participant:
     """Make a response this user's, and end its key. The organizer's own response is known by the organizer's key."""
     user_id = user.id or users.get_and_ensure_id(user.email).id  # early releases stored users without an id
     is_organizer = credentials.is_organizer(event) or Credentials(caller=credentials.caller).is_organizer(event)
     key_digest = event.key_digest if is_organizer else _build_unmatched_digest()
-    return replace(participant.with_owner(Owner(user_id, user.email)), key_digest=key_digest)
+    language = participant.language or get_language_tag()  # of the invitation
+    return replace(participant.with_owner(Owner(user_id, user.email)), key_digest=key_digest, language=language)
 
 
 def keep_user_of_week(event: Event, participant: Participant, credentials: Credentials) -> Participant:

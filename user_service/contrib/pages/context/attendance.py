@@ -11,6 +11,7 @@ from user_service.contrib.events.formatting import format_truncated_list
 from user_service.contrib.events.models import EventAggregate
 from user_service.contrib.events.permissions import Credentials
 from user_service.contrib.events.services.attendance import get_attendee_conflicts
+from user_service.contrib.notifications.services.recipients import get_account_timezones
 from user_service.contrib.pages.context.dates import DateList, build_date_list
 from user_service.contrib.pages.context.summary import build_summary
 
@@ -35,7 +36,8 @@ def build_attendance_context(
     declined = list(aggregate.declined_participants.values())
     credentials = Credentials(notification_email=email)
     participants = list(filter(credentials.is_participant, [*aggregate.participants.values(), *declined]))
-    timezone_name = participants[0].timezone if participants else event.timezone
+    response_timezone = participants[0].timezone if participants else event.timezone
+    timezone_name = get_account_timezones(aggregate, [email]).get(email, response_timezone)
 
     attendees = []
     if event.has_upcoming_dates(timezone.now()):
