@@ -23,7 +23,7 @@ class EventsConfig(AppConfig):
         from user_service.contrib.calendars.signals import reservations_outdated  # noqa: PLC0415
         from user_service.contrib.events import tasks  # noqa: PLC0415  needs the settings
         from user_service.contrib.events.services import users  # noqa: PLC0415  needs the settings
-        from user_service.contrib.events.upgrades import reservations  # noqa: PLC0415  needs the settings
+        from user_service.contrib.events.upgrades import poll_index, reservations  # noqa: PLC0415  needs the settings
         from user_service.contrib.lib import worker  # noqa: PLC0415  needs the settings
 
         signals.user_deleting.connect(users.remove_from_meetings)
@@ -33,5 +33,6 @@ class EventsConfig(AppConfig):
         reservations_outdated.connect(tasks.move_all_day_reservations)
         worker.periodic_tasks_due.connect(tasks.sync_stalled_reservations)
         worker.repair_started.connect(tasks.apply_timezone_rules)
+        worker.repair_started.connect(poll_index.index_responses)
         worker.repair_due.connect(tasks.release_orphaned)
         worker.repair_due.connect(reservations.recheck_moved_dates)

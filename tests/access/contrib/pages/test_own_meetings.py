@@ -254,8 +254,8 @@ def test_polls_are_listed_for_their_creator_on_any_device(ann: str, bob: str, ap
 def test_deleting_a_user_deletes_the_index_of_their_polls(ann: str, root: str, api_request: APIRequest) -> None:
     create_poll(browse(ann))
     user_id = users.get(ANN).id
-    assert event_store.get_created_poll_ids(user_id)
+    assert event_store.get_user_poll_ids(user_id)
 
     assert api_request("DELETE", f"/users/{ANN}", root).status_code == 204
 
-    assert event_store.get_created_poll_ids(user_id) == []
+    assert event_store.get_user_poll_ids(user_id) == []

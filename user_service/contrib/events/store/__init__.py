@@ -17,7 +17,12 @@ from user_service.contrib.events.store.leases import (
     get_stalled_event_ids,
     release_lease,
 )
-from user_service.contrib.events.store.polls import add_created_poll, delete_created_polls, get_created_poll_ids
+from user_service.contrib.events.store.polls import (
+    add_user_poll,
+    delete_user_polls,
+    get_created_poll_ids,
+    get_user_poll_ids,
+)
 from user_service.contrib.events.store.reads import (
     find_containing,
     get,
@@ -33,10 +38,10 @@ __all__ = [
     "LEASE_SECONDS",
     "Lease",
     "acquire_lease",
-    "add_created_poll",
+    "add_user_poll",
     "count_participants",
     "delete",
-    "delete_created_polls",
+    "delete_user_polls",
     "erase_canceled_meeting",
     "extend_lease",
     "find_containing",
@@ -48,6 +53,7 @@ __all__ = [
     "get_or_none",
     "get_revisions",
     "get_stalled_event_ids",
+    "get_user_poll_ids",
     "iter_id_pages",
     "release_lease",
     "save_local_times",

@@ -7,6 +7,7 @@
 | 1.8 | the same | `detached_dates` | on their pages, and when a series is declined |
 | 1.8, after a rollback | moved dates whose time it has released | `reservations.recheck_moved_dates` | repair |
 | 1.10 | series and all-day meetings without their local times | `store.save_local_times` | repair |
+| 1.26 | responses that the index of their user's polls lacks | `poll_index.index_responses` | repair |
 
 The worker repairs when it starts. See `lib.worker.repair_started`.
 

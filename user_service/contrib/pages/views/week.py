@@ -14,6 +14,8 @@ from common.web.views import PageView, render_cross_service_form
 from user_service import exceptions
 from user_service.access.models import Scope
 from user_service.access.permissions import get_caller
+from user_service.contrib.events.services.meetings import get_logged_in_user
+from user_service.contrib.events.services.polls import get_week_responses
 from user_service.contrib.pages.context.calendars import get_sync_error_path
 from user_service.contrib.pages.context.week import build_comparison, build_navigation_context
 from user_service.contrib.pages.forms.week import (
@@ -84,13 +86,16 @@ class WeekView(PageView):
         return response
 
     def _render(self, email: str, form: WeekForm) -> HttpResponse:
+        caller = get_caller(self.request)
+        own_user = get_logged_in_user(caller) if caller.email == email else None
         context = {
             "title": gettext("My week"),
             "form": form,
             "has_profile_errors": any(field.errors for field in form.profile_fields),
             "rule_label": SHARING_RULE_LABELS.get(form["rule"].value(), "") if "rule" in form.fields else "",
             "next_url": get_next_url(self.request),
-            "caller_email": get_caller(self.request).email,
+            "caller_email": caller.email,
+            "week_responses": get_week_responses(own_user) if own_user else [],
             "sync_error_path": get_sync_error_path(email),
             **build_navigation_context(email),
         }
