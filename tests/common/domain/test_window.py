@@ -407,7 +407,7 @@ def test_window_without_a_full_minute_has_its_own_error(start: str | None, end: 
 
 
 def test_error_about_an_end_in_the_past_mentions_the_default_start() -> None:
-    with pytest.raises(WindowError, match=re.escape("now (2026-11-23T10:00:00+01:00)")) as exc_info:
+    with pytest.raises(WindowError, match=re.escape("the next full hour (2026-11-23T10:00:00+01:00)")) as exc_info:
         resolve(None, date(2026, 11, 1), get_timezone("Europe/Berlin"), NOW)
 
     assert exc_info.value.field == "end"

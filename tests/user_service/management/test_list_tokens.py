@@ -62,6 +62,6 @@ def test_user_without_tokens_has_an_empty_list():
 
 
 def test_session_of_someone_who_has_not_signed_up_is_listed():
-    start_session(Caller(email="new@example.org", scopes=frozenset(), token_id="-", is_provider_verified=True))
+    start_session(Caller(email="new@example.org", scopes=frozenset({"self"}), token_id="-", is_provider_verified=True))
 
     assert len(json.loads(call("list_tokens", "new@example.org", "--json").out)["results"]) == 1

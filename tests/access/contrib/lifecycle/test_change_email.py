@@ -156,9 +156,10 @@ def test_organizer_is_told_of_enough_responses_at_the_new_address(team: Team, re
 @pytest.mark.quick
 @pytest.mark.parametrize("is_slow", [False, True])
 def test_session_of_a_stranger_with_the_new_address_does_not_become_the_user(
-    team: Team, api_request: Any, is_slow: bool
+    team: Team, api_request: Any, settings: Any, is_slow: bool
 ) -> None:
     """A slow login is verified before the change, and gets its session afterwards."""
+    settings.SIGN_UP = True
     stranger = authenticate_claims(Claims("a stranger", f"aaaaaaaa-{'1' * 24}", ROBERT, frozenset(), "-"))
     session = start_session(stranger)
 
