@@ -10,6 +10,7 @@ from django.core.exceptions import ImproperlyConfigured
 
 from common.redis_url import InvalidRedisURLError, RedisURL, parse_redis_url
 
+DEFAULT_PUBLISH_ADDRESS = "127.0.0.1"
 KEYGEN_COMMAND = "openssl rand -base64 32 | tr '+/' '-_'"
 
 
@@ -96,7 +97,8 @@ def _parse_origin(address: str, schemes: tuple[str, ...] = ("http", "https")) ->
     """Return scheme, host and port of a URL, or "" if it is not a valid one with these schemes."""
     try:
         parts = urlsplit(address)
-        is_valid = parts.scheme in schemes and parts.hostname and parts.port != 0
+        is_password_cut = "@" in parts.path + parts.query + parts.fragment  # by a /, ? or # that is not encoded
+        is_valid = parts.scheme in schemes and parts.hostname and parts.port != 0 and not is_password_cut
     except ValueError:
         return ""
     return f"{parts.scheme}://{parts.netloc}" if is_valid else ""
@@ -146,3 +148,9 @@ def choice(name: str, default: str, *, choices: Sequence[str]) -> str:
     if value not in choices:
         raise ImproperlyConfigured(f"{name} must be one of {', '.join(choices)}, not {value!r}.")
     return value
+
+
+def access_mode(name: str) -> str:
+    """Return "open" or "token". The default is "token" if PUBLISH_ADDRESS may let other machines connect."""
+    is_published = string("PUBLISH_ADDRESS", DEFAULT_PUBLISH_ADDRESS) != DEFAULT_PUBLISH_ADDRESS
+    return choice(name, "token" if is_published else "open", choices=("open", "token"))

@@ -11,6 +11,11 @@ _SCHEME_PATTERN = re.compile(r"(rediss?)(?:\+(sentinel|cluster))?|unix", re.ASCI
 _HOST_PATTERN = re.compile(r"(?:[\w.-]+|\[[0-9A-Fa-f:.%]+\])(?::\d+)?", re.ASCII)
 # django-redis lowercases the service name.
 _SENTINEL_PATH_PATTERN = re.compile(r"/([a-z0-9_.-]+)(?:/(\d*))?")
+# The other options of redis-py take objects, or change the replies that the store expects, as `decode_responses` does.
+_OPTIONS = (
+    *("db", "username", "password", "protocol", "client_name", "lib_name", "lib_version", "max_connections"),
+    *("health_check_interval", "retry_on_timeout", "socket_timeout", "socket_connect_timeout", "socket_keepalive"),
+)
 EXAMPLES = (
     "redis://127.0.0.1:6379/0",
     "rediss://user:password@redis.example.org:6380",
@@ -88,7 +93,7 @@ def _parse(text: str) -> RedisURL:
     # A /, ? or # in a password ends the hosts before their @. Only the path of a socket can have an @ of its own.
     is_socket = url.scheme == "unix" and not hosts
     is_password_cut = "@" in url.query + url.fragment or ("@" in url.path and not is_socket)
-    if scheme and (is_password_cut or re.search(r"[][\s]", credentials)):
+    if scheme and (is_password_cut or _needs_encoding(credentials)):
         raise InvalidRedisURLError("a password must be percent-encoded, such as %2F for / and %23 for #")
     if not scheme or url.fragment or re.search(r"\s", text):
         raise InvalidRedisURLError(_FORMAT_HINT)
@@ -97,6 +102,8 @@ def _parse(text: str) -> RedisURL:
         raise InvalidRedisURLError(
             "user and password come once, before the first host; an @ in a password is written %40"
         )
+    if not all(name in _OPTIONS or name.startswith("ssl_") for name in parse_qs(url.query)):
+        raise InvalidRedisURLError(f"its only options are {', '.join(_OPTIONS)}, and those that start with ssl_")
     username, _, password = credentials.partition(":")
     service, database = _parse_path(url, kind)
     return RedisURL(
@@ -111,6 +118,15 @@ def _parse(text: str) -> RedisURL:
         query=url.query,
         path=url.path if url.scheme == "unix" else "",
     )
+
+
+def _needs_encoding(credentials: str) -> bool:
+    """Return whether `urlsplit`, which redis-py uses, would fail. It also rejects full-width delimiters."""
+    try:
+        urlsplit(f"//{credentials}@host")
+    except ValueError:
+        return True
+    return bool(re.search(r"[][\s]", credentials))
 
 
 def _parse_hosts(text: str, kind: str) -> tuple[tuple[str, int], ...]:

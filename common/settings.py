@@ -22,7 +22,7 @@ ALLOWED_HOSTS = env.string_list(
 )
 
 # open: every caller is an administrator. token: each request needs a token, whose scopes determine what is allowed.
-ACCESS = env.choice("ACCESS", "open", choices=("open", "token"))
+ACCESS = env.access_mode("ACCESS")
 IS_OPEN = ACCESS == "open"
 
 INSTALLED_APPS = [

@@ -126,6 +126,15 @@ class RedisRejected(ServiceUnavailable):
         self.page_message = page_message
 
 
+class UnknownRedisDatabase(ServiceUnavailable):
+    """The Redis URL names a database that the server lacks."""
+
+    is_outage = False
+
+    def __init__(self) -> None:
+        super().__init__("Redis has no database with this number. Correct it at the end of the Redis URL.")
+
+
 class UserLocked(ServiceUnavailable):
     """A write names a user whose email is being changed, or who is being deleted. See `store/locks.py`."""
 

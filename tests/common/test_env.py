@@ -164,9 +164,10 @@ def test_error_about_a_url_without_a_password_mentions_none(set_variable):
         env.url(NAME)
 
 
-@pytest.mark.parametrize("character", "/?#")
-def test_password_that_breaks_the_url_of_a_mail_server_is_told_to_be_encoded(set_variable, character):
-    set_variable(f"smtp://ann:secret{character}1@mail.example.org:587")
+@pytest.mark.parametrize("start", ["secret", "123", ""])
+@pytest.mark.parametrize("character", "/?#\N{FULLWIDTH SOLIDUS}")
+def test_password_that_breaks_the_url_of_a_mail_server_is_told_to_be_encoded(set_variable, start, character):
+    set_variable(f"smtp://ann:{start}{character}secret@mail.example.org:587")
 
     with pytest.raises(ImproperlyConfigured, match="must be percent-encoded") as exc_info:
         env.mail_server(NAME)

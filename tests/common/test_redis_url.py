@@ -74,6 +74,12 @@ def test_every_example_is_valid(address: str) -> None:
         ("unix://:a/s3cret@/run/redis.sock", PERCENT_ENCODE),
         ("redis://:[s3cret]@one", PERCENT_ENCODE),
         ("redis://:a s3cret@one", PERCENT_ENCODE),
+        ("redis://:s3cret\N{FULLWIDTH SOLIDUS}x@one/0", PERCENT_ENCODE),
+        ("redis+cluster://:s3cret\N{FULLWIDTH NUMBER SIGN}@one,two", PERCENT_ENCODE),
+        # Options that would break the store.
+        ("redis://:s3cret@one?decode_responses=True", "its only options are"),
+        ("redis+sentinel://:s3cret@one/name?db=0&retry=1", "its only options are"),
+        ("unix:///run/redis.sock?encoding=s3cret", "its only options are"),
         # Other mistakes.
         ("redis://", "each host must be a name"),
         ("redis://:s3cret@/0", "each host must be a name"),

@@ -46,3 +46,15 @@ def test_port_of_availability_service_is_used_without_its_url(monkeypatch: pytes
     monkeypatch.setenv("AVAILABILITY_SERVICE_PORT", "9002")
 
     assert evaluate_settings("suggestion_service.settings")["AVAILABILITY_SERVICE_URL"] == "http://127.0.0.1:9002"
+
+
+@pytest.mark.parametrize("service", ["user_service", "availability_service", "suggestion_service"])
+@pytest.mark.parametrize(
+    ("address", "access", "expected"),
+    [("", "", "open"), ("127.0.0.1", "", "open"), ("0.0.0.0", "", "token"), ("192.0.2.7", "open", "open")],
+)
+def test_published_services_need_a_token_by_default(monkeypatch, service, address, access, expected):
+    monkeypatch.setenv("PUBLISH_ADDRESS", address)
+    monkeypatch.setenv("ACCESS", access)
+
+    assert evaluate_settings(f"{service}.settings")["ACCESS"] == expected

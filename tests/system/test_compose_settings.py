@@ -7,6 +7,7 @@ import subprocess
 from pathlib import Path
 
 import pytest
+import yaml
 
 from tests.support.containers import FILE, Compose
 from tests.support.containers import SETTINGS as READ
@@ -67,3 +68,9 @@ def test_setting_reaches_a_container_or_is_rejected(container_engine: None, name
     services = json.loads(result.stdout)["services"].values()
     reached = [service.get(part) for service in services for part in ("environment", "ports", "volumes", "command")]
     assert value in json.dumps(reached)
+
+
+def test_compose_leaves_the_default_of_access_to_the_services() -> None:
+    environment = yaml.safe_load(FILE.read_text())["x-environment"]
+
+    assert (environment["ACCESS"], environment["PUBLISH_ADDRESS"]) == ("${ACCESS:-}", "${PUBLISH_ADDRESS:-127.0.0.1}")

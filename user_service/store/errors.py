@@ -7,7 +7,7 @@ import redis
 from django.utils.translation import gettext, gettext_lazy
 
 from common.api.exceptions import APIProblem, ServiceUnavailable
-from user_service.exceptions import EmailChangeSuperseded, RedisRejected, UserLocked
+from user_service.exceptions import EmailChangeSuperseded, RedisRejected, UnknownRedisDatabase, UserLocked
 
 TIMEOUT_MESSAGE = gettext_lazy("Redis does not answer in time.")
 MAYBE_SAVED_MESSAGE = gettext_lazy("It may have been saved. Reload the page to see.")
@@ -58,16 +58,23 @@ def translate_error(exc: Exception) -> APIProblem:
         return ServiceUnavailable(str(TIMEOUT_MESSAGE))
     if isinstance(exc, redis.AuthenticationError):
         return ServiceUnavailable("Redis rejected the username or password of user-service.")
-    if isinstance(exc, redis.ResponseError):
-        # redis-py moves the codes that it knows from the message to `status_code`.
-        if match := _ERROR_CODE.search(exc.status_code or "") or _ERROR_CODE.search(str(exc)):
-            code = match[1]
-            return _LOCK_ERRORS[code]() if code in _LOCK_ERRORS else _build_rejection(*_REJECTIONS[code])
-        if _PERMISSION_ERROR.search(str(exc)):
-            match = _DENIED_COMMAND.search(str(exc))
-            action = f"run {match[1].upper()}" if match else "run a required command"
-            return _build_rejection(RedisWarning.PERMISSIONS, f"The Redis user has no permission to {action}.")
+    if isinstance(exc, redis.ResponseError) and (error := _translate_reply(exc)):
+        return error
     return ServiceUnavailable(gettext("Redis cannot be reached."))
+
+
+def _translate_reply(exc: redis.ResponseError) -> APIProblem | None:
+    # redis-py moves the codes that it knows from the message to `status_code`.
+    if match := _ERROR_CODE.search(exc.status_code or "") or _ERROR_CODE.search(str(exc)):
+        code = match[1]
+        return _LOCK_ERRORS[code]() if code in _LOCK_ERRORS else _build_rejection(*_REJECTIONS[code])
+    if "DB index is out of range" in str(exc):
+        return UnknownRedisDatabase()
+    if _PERMISSION_ERROR.search(str(exc)):
+        match = _DENIED_COMMAND.search(str(exc))
+        action = f"run {match[1].upper()}" if match else "run a required command"
+        return _build_rejection(RedisWarning.PERMISSIONS, f"The Redis user has no permission to {action}.")
+    return None
 
 
 def _build_rejection(reason: RedisWarning, detail: str) -> RedisRejected:
