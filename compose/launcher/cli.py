@@ -11,7 +11,7 @@ from django.core.exceptions import ImproperlyConfigured
 from common import __version__
 from common.management.cli import ServiceUtility, exit_on_closed_pipe
 from compose.launcher import config, redis_data, run
-from compose.launcher.shared_settings import use_shared_settings, validate_not_stopped
+from compose.launcher.shared_settings import use_shared_settings, validate_running
 
 EXAMPLES = """\
 examples:
@@ -31,7 +31,7 @@ def main() -> None:
         if service in config.SERVICES:
             _validate_service(service, *sys.argv[2:3])
             if service == "user-service" and _uses_store(*sys.argv[2:]):
-                validate_not_stopped()
+                validate_running()
             use_shared_settings()
             os.environ.update(DJANGO_SETTINGS_MODULE=f"{config.package_name(service)}.settings")
             ServiceUtility([f"w2meet {service}", *sys.argv[2:]]).execute()

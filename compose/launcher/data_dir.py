@@ -14,6 +14,7 @@ from compose.launcher.config import ROOT
 
 LOCK_FILE = "lock"
 CALENDAR_KEY_FILE = "calendar-key"
+OTHERS = stat.S_IRWXG | stat.S_IRWXO  # the permissions of everyone but the owner
 
 
 def get_data_dir() -> Path:
@@ -24,6 +25,18 @@ def get_data_dir() -> Path:
         return ROOT / ".data"
     data_home = os.environ.get("XDG_DATA_HOME") or Path.home() / ".local" / "share"
     return Path(data_home).resolve() / "w2meet"
+
+
+def create_data_dir(directory: Path) -> None:
+    """Create a directory that only its owner can open. An existing one keeps its mode: it may have other uses."""
+    directory.mkdir(mode=stat.S_IRWXU, parents=True, exist_ok=True)
+
+
+def restrict_redis_files(directory: Path) -> None:
+    """Let only their owner access the existing files of Redis."""
+    for path in [*directory.glob("appendonly*"), *directory.glob("appendonlydir/*")]:
+        with suppress(OSError):  # it belongs to another user, or the file system has no modes
+            path.chmod(path.stat().st_mode & ~OTHERS)
 
 
 @contextmanager
@@ -41,7 +54,7 @@ def lock_data_dir(directory: Path, *, suggest_other: bool = False) -> Iterator[i
         sys.exit(f"{in_use} Stop it with `kill {' '.join(map(str, pids))}`{alternative}.")
     lock_path = directory / LOCK_FILE
     try:
-        directory.mkdir(parents=True, exist_ok=True)
+        create_data_dir(directory)
         lock_file = lock_path.open("a")
         fcntl.flock(lock_file, fcntl.LOCK_EX | fcntl.LOCK_NB)
     except BlockingIOError:

@@ -19,7 +19,13 @@ from common.redis_url import parse_redis_url
 from compose.launcher import config
 from compose.launcher.checks import check_ports, check_redis, find_free_port
 from compose.launcher.config import COMPOSE_DIR, HOST, REDIS, ROOT, env_name
-from compose.launcher.data_dir import get_data_dir, get_or_create_calendar_key, lock_data_dir
+from compose.launcher.data_dir import (
+    OTHERS,
+    get_data_dir,
+    get_or_create_calendar_key,
+    lock_data_dir,
+    restrict_redis_files,
+)
 from compose.launcher.redis_server import build_redis_command
 from compose.launcher.shared_settings import get_last_redis_port, share_settings, validate_settings_file
 from compose.launcher.supervisor import Program, Supervisor
@@ -38,7 +44,8 @@ def main() -> None:
     os.environ.pop("DJANGO_SETTINGS_MODULE", None)  # each service has its own
     env.integer("WEB_CONCURRENCY", 2)  # validate it here: gunicorn's error would not name the variable
     ports = {service: env.port(env_name(service, "PORT"), default) for service, default in config.SERVICES.items()}
-    publish_address = config.get_publish_address(HOST)
+    publish_address = config.get_publish_address(env.DEFAULT_PUBLISH_ADDRESS)
+    os.environ["ACCESS"] = env.access_mode("ACCESS")  # for commands, which do not get PUBLISH_ADDRESS
     config.configure_urls(ports, publish_address)
     hosts = list(dict.fromkeys([HOST, publish_address]))
 
@@ -88,8 +95,9 @@ def _prepare_local_redis(stack: ExitStack, service_ports: Mapping[str, int], hos
     os.environ["REDIS_URL"] = f"redis://{HOST}:{port}/0"
     stack.enter_context(share_settings(all_ports))
     command = build_redis_command(port, data_dir)
+    restrict_redis_files(data_dir)
     advice = "If its append-only file is damaged, run `w2meet repair`, or restore a backup."
-    return Program(REDIS, f"{REDIS} ({HOST}:{port})", command, captures_output=True, advice=advice)
+    return Program(REDIS, f"{REDIS} ({HOST}:{port})", command, captures_output=True, advice=advice, umask=OTHERS)
 
 
 def _choose_redis_port() -> int:
@@ -127,7 +135,7 @@ def _announce_when_healthy(supervisor: Supervisor, ports: Mapping[str, int], dat
     links = [f"Open the browsable API: {public_url}/?format=api", f"API documentation: {public_url}/docs"]
     if is_enabled("pages"):
         links.append(f"Web pages: {public_url}/start")
-    if env.choice("ACCESS", "open", choices=("open", "token")) == "token":
+    if os.environ["ACCESS"] == "token":
         # In a checkout, argv[0] is a module, which a script beside this Python has started.
         program = sys.argv[0] if sys.argv[0].endswith("w2meet") else str(Path(sys.executable).with_name("w2meet"))
         command = f"{shlex.quote(program)} {FIRST_TOKEN_ARGUMENTS}"

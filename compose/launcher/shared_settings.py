@@ -14,7 +14,7 @@ from tempfile import NamedTemporaryFile
 from common import env
 from compose.launcher import config
 from compose.launcher.config import REDIS, ROOT, SERVICES, env_name, set_default
-from compose.launcher.data_dir import LOCK_FILE, get_data_dir
+from compose.launcher.data_dir import LOCK_FILE, create_data_dir, get_data_dir
 
 _REDIS_URL = env_name(REDIS, "URL")
 _REDIS_PORT = env_name(REDIS, "PORT")
@@ -72,23 +72,23 @@ def validate_settings_file() -> None:
         sys.exit(f"Cannot use {_get_path('')}: {exc}. Move it away, or set DATA_DIR to another folder.")
 
 
-def validate_not_stopped() -> None:
-    """Exit if a command would use the Redis of a stopped system, whose port may now belong to another one."""
-    if env.string(_REDIS_URL, "") or env.string(_REDIS_PORT, "") or not _is_stopped():
+def validate_running() -> None:
+    """Exit if a command would use a Redis that nobody has named. Its port may belong to another program."""
+    if env.string(_REDIS_URL, "") or env.string(_REDIS_PORT, "") or _is_running():
         return
     remedy = f"Start it with `make run` or `w2meet run`. To use another Redis, set {_REDIS_URL} or {_REDIS_PORT}."
-    sys.exit(f"The W2Meet with the data in {get_data_dir()} is stopped. {remedy}")
+    sys.exit(f"No W2Meet is running with the data in {get_data_dir()}. {remedy}")
 
 
-def _is_stopped() -> bool:
-    """Return whether the launcher has run Redis in the data directory, and does not now."""
-    with suppress(OSError, ValueError):
-        if _load_settings("").keys() == {_REDIS_PORT}:
+def _is_running() -> bool:
+    """Return whether the launcher runs Redis in the data directory. A crash leaves its settings, but not its lock."""
+    if _read_settings("").keys() <= {_REDIS_PORT}:
+        return False
+    with suppress(OSError), (get_data_dir() / LOCK_FILE).open() as lock_file:
+        try:
+            fcntl.flock(lock_file, fcntl.LOCK_SH | fcntl.LOCK_NB)
+        except BlockingIOError:
             return True
-    # A crash leaves all settings, and 1.11 left none.
-    with suppress(OSError, RuntimeError), (get_data_dir() / LOCK_FILE).open() as lock_file:
-        fcntl.flock(lock_file, fcntl.LOCK_SH | fcntl.LOCK_NB)
-        return any(get_data_dir().glob("appendonly*"))
     return False
 
 
@@ -130,7 +130,7 @@ def _get_path(external_redis_url: str) -> Path:
 
 def _write_privately(path: Path, text: str) -> None:
     """Replace a file atomically by one that only its owner can read."""
-    path.parent.mkdir(parents=True, exist_ok=True)
+    create_data_dir(path.parent)
     with NamedTemporaryFile("w", dir=path.parent, delete=False) as file:
         file.write(text)
     Path(file.name).replace(path)

@@ -32,6 +32,7 @@ class Program:
     command: Sequence[str]
     captures_output: bool = False
     advice: str = ""  # for a failed start
+    umask: int = -1  # as in `subprocess.Popen`, where -1 keeps ours
     process: subprocess.Popen[str] | None = None
     watcher: threading.Thread = field(default_factory=threading.Thread)
     start_at: float = 0
@@ -120,6 +121,7 @@ class Supervisor:
             stderr=subprocess.STDOUT,
             errors="replace",
             pass_fds=self._pass_fds,
+            umask=program.umask,
             start_new_session=True,  # otherwise Ctrl-C would reach all programs at once, but they must stop in order
         )
         self._log_status(f"{program.name} started (pid={program.process.pid})")

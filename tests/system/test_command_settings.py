@@ -153,7 +153,7 @@ def test_command_of_a_stopped_system_leaves_the_next_redis_on_its_port_alone(tmp
     def assert_rejected() -> None:
         result = run_command(data, port, "delete_user", "ann@example.org", "--yes")
         assert result.returncode == 1
-        assert result.stderr.startswith(f"The W2Meet with the data in {data} is stopped.")
+        assert result.stderr.startswith(f"No W2Meet is running with the data in {data}.")
 
     with Redis(tmp_path, port) as other:
         assert run_command(data, port, "create_user", "ann@example.org", "Ann", REDIS_PORT=str(port)).returncode == 0
@@ -169,6 +169,23 @@ def test_command_of_a_stopped_system_leaves_the_next_redis_on_its_port_alone(tmp
         assert run_command(data, port, "show_user", "ann@example.org", REDIS_URL=other.url).returncode == 0
 
 
+def test_command_before_the_first_start_leaves_another_redis_alone(tmp_path: Path) -> None:
+    with Redis(tmp_path) as other, other.client() as client:
+        result = run_command(tmp_path / "data", other.port, "create_user", "ann@example.org", "Ann")
+
+        assert (result.returncode, client.dbsize()) == (1, 0)
+    assert "Start it with `make run`" in result.stderr
+
+
+def test_command_names_a_database_that_redis_lacks(tmp_path: Path) -> None:
+    with Redis(tmp_path) as other:
+        result = run_command(tmp_path, other.port, "list_users", REDIS_URL=f"redis://127.0.0.1:{other.port}/99")
+
+    assert result.returncode != 0
+    assert len(result.stderr.splitlines()) == 1
+    assert "Redis has no database with this number" in result.stderr
+
+
 def test_command_of_an_optional_app_is_rejected_on_a_stopped_system(tmp_path: Path) -> None:
     with Redis(tmp_path) as other:
         (tmp_path / "settings.json").write_text(json.dumps({"REDIS_PORT": str(other.port)}))
@@ -176,7 +193,7 @@ def test_command_of_an_optional_app_is_rejected_on_a_stopped_system(tmp_path: Pa
         result = run_command(tmp_path, other.port, "export_users")
 
     assert result.returncode == 1
-    assert result.stderr.startswith(f"The W2Meet with the data in {tmp_path} is stopped.")
+    assert result.stderr.startswith(f"No W2Meet is running with the data in {tmp_path}.")
 
 
 @pytest.mark.parametrize("command", [("restore", "backup.tar"), ("repair",)], ids=["restore", "repair"])
