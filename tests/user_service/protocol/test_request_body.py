@@ -160,6 +160,16 @@ def test_request_line_has_at_most_64_kib(server: Service, beginning: bytes) -> N
     assert_problem_sent(rejected, 414, "A request line can have at most 65536 bytes.")
 
 
+def test_gunicorn_stops_reading_a_request_line_after_128_kib(server: Service) -> None:
+    longest = b"/users/".ljust(128 * 1024 - len(b"GET  HTTP/1.1"), b"a")
+
+    ours = send_raw(server, GET_LIVENESS.replace(b"/health/live", longest) + END)
+    unfinished = send_raw(server, b"GET " + b"/".ljust(128 * 1024, b"a"))
+
+    assert_problem_sent(ours, 414, "A request line can have at most 65536 bytes.")
+    assert statuses(unfinished) == [414]
+
+
 def test_trusted_proxy_sets_the_scheme(server: Service) -> None:
     root = b"GET / HTTP/1.1\r\nHost: localhost\r\nAccept: application/json\r\n"
 
