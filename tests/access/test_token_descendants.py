@@ -2,7 +2,6 @@
 
 import json
 import logging
-import re
 from collections.abc import Callable
 
 import pytest
@@ -10,7 +9,6 @@ from rest_framework.exceptions import AuthenticationFailed
 
 from tests.support.access import ANN, APIRequest
 from tests.support.commands import call, get_audit_lines
-from tests.support.login import log_in
 from user_service.access.services.tokens import RECENT_ANCESTORS, issue_token, revoke_descendants, verify_token
 from user_service.store import tokens, users
 
@@ -56,32 +54,77 @@ def test_list_shows_the_creator(ann: str, create_child) -> None:
     assert [token["created_by"] for token in listed] == [None, get_id(ann)]
 
 
-def test_revocation_names_the_valid_descendants_and_a_second_one_revokes_them(
-    ann: str, create_child, are_valid, caplog: pytest.LogCaptureFixture
+def test_revocation_ends_the_descendants(
+    ann: str, create_child, are_valid, api_request: APIRequest, caplog: pytest.LogCaptureFixture
 ) -> None:
-    first_id, child = get_id(ann), create_child(ann)
+    leaked, sibling = create_child(ann), create_child(ann)
+    child = create_child(leaked)
     grandchild = create_child(child)
-    descendant_ids = {get_id(child), get_id(grandchild)}
-    log_in(ann)  # this session ends with the token
-
-    first = call("revoke_token", ANN, first_id)
-
-    assert first.out == f"revoked {first_id}\n"
-    assert set(re.findall(r"Its descendant (\w+) ", first.err)) == descendant_ids
-    assert are_valid(ann, child, grandchild) == [False, True, True]
-    repeated = call("revoke_token", ANN, first_id)
-    assert repeated.code == 1
-    assert "add --with-descendants" in repeated.err
-
+    ended_ids = [get_id(secret) for secret in (leaked, child, grandchild)]
     caplog.set_level(logging.INFO)
     caplog.clear()
-    second = json.loads(call("revoke_token", ANN, first_id, "--with-descendants", "--json").out)
 
-    assert set(second["revoked_descendants"]) > descendant_ids
-    assert second["valid_descendants"] == []
-    prefix = f"command revoke_token revoked a descendant of token {first_id} object user:{users.get(ANN).id} token:"
-    assert get_audit_lines(caplog) == [prefix + token_id for token_id in second["revoked_descendants"]]
-    assert are_valid(child, grandchild) == [False, False]
+    assert api_request("DELETE", f"/tokens/{ended_ids[0]}", ann).status_code == 204
+
+    assert sorted(line.rpartition("token:")[2] for line in get_audit_lines(caplog)) == sorted(ended_ids)
+    assert are_valid(ann, sibling, leaked, child, grandchild) == [True, True, False, False, False]
+
+
+def test_revocation_spares_the_caller_and_what_it_made(ann: str, create_child, are_valid, api_request) -> None:
+    new, stolen = create_child(ann), create_child(ann)
+    made_by_new = create_child(new)
+
+    api_request("DELETE", f"/tokens/{get_id(ann)}", new)
+
+    assert are_valid(ann, stolen, new, made_by_new) == [False, False, True, True]
+
+
+def test_token_that_revokes_itself_keeps_its_successor(ann: str, create_child, are_valid, api_request) -> None:
+    new = create_child(ann)
+
+    api_request("DELETE", f"/tokens/{get_id(ann)}", ann)
+
+    assert are_valid(ann, new) == [False, True]
+
+
+def test_repeated_revocation_of_a_rotated_token_ends_nothing(ann: str, create_child, are_valid, api_request) -> None:
+    old = create_child(ann)
+    old_id, new = get_id(old), create_child(old)
+    api_request("DELETE", f"/tokens/{old_id}", new)
+
+    assert api_request("DELETE", f"/tokens/{old_id}", ann).status_code == 404
+    assert are_valid(new) == [True]
+
+
+def test_command_ends_the_descendants(ann: str, create_child, are_valid, caplog: pytest.LogCaptureFixture) -> None:
+    first_id, child = get_id(ann), create_child(ann)
+    child_id = get_id(child)
+    caplog.set_level(logging.INFO)
+    caplog.clear()
+
+    result = call("revoke_token", ANN, first_id)
+
+    assert (result.out, result.err) == (f"revoked {child_id}\nrevoked {first_id}\n", "")
+    user = f"user:{users.get(ANN).id}"
+    assert get_audit_lines(caplog) == [
+        f"command revoke_token revoked a descendant of token {first_id} object {user} token:{child_id}",
+        f"command revoke_token revoked object {user} token:{first_id}",
+    ]
+    assert are_valid(ann, child) == [False, False]
+
+
+def test_command_needs_the_option_for_a_token_that_has_ended(ann: str, create_child, are_valid) -> None:
+    first_id, child = get_id(ann), create_child(ann)
+    child_id = get_id(child)
+    tokens.revoke(ANN, first_id)
+
+    rejected = call("revoke_token", ANN, first_id)
+
+    assert (rejected.code, are_valid(child)) == (1, [True])
+    assert "add --with-descendants" in rejected.err
+    result = json.loads(call("revoke_token", ANN, first_id, "--with-descendants", "--json").out)
+    assert result == {"revoked": first_id, "revoked_descendants": [child_id]}
+    assert are_valid(child) == [False]
 
 
 def test_ancestors_and_siblings_stay_valid(ann: str, create_child, are_valid) -> None:
@@ -119,7 +162,7 @@ def test_token_that_is_created_during_the_revocation_is_revoked_too(ann: str, cr
     tokens.revoke(ANN, first_id)
     revocations = revoke_descendants(ANN, first_id)
 
-    del children[next(revocations).id]
+    del children[next(revocations)]
     create_child(*children.values())
 
     assert len(list(revocations)) == 2

@@ -58,6 +58,11 @@ class Token:
         """The id of the token that created this one. None for a command, an OpenID login, and releases up to 1.7."""
         return self.ancestor_ids[0] if self.ancestor_ids else None
 
+    @property
+    def lineage(self) -> tuple[str, ...]:
+        """The token's own id, and those of its ancestors."""
+        return self.id, *self.ancestor_ids
+
     def encode(self) -> dict[str, str]:
         """Return the fields of the stored hash."""
         fields = {

@@ -1,7 +1,7 @@
 """Issue, verify and revoke tokens, and describe their callers. A browser session is a token in a cookie."""
 
 import secrets
-from collections.abc import Collection, Iterator
+from collections.abc import Collection, Iterable, Iterator
 from contextlib import suppress
 from datetime import datetime, timedelta
 from typing import Any
@@ -114,7 +114,7 @@ def _build_ancestor_ids(creator: Caller) -> tuple[str, ...]:
     """
     if creator.token is None:  # an access token of an OpenID provider
         return (creator.token_id,)
-    chain = (creator.token_id, *creator.token.ancestor_ids)
+    chain = creator.token.lineage
     recent, older = chain[:RECENT_ANCESTORS], chain[RECENT_ANCESTORS:]
     if not older:
         return recent
@@ -138,28 +138,50 @@ def _create_token(*, days: int, max_expiry: datetime | None = None, **fields: An
 
 
 def revoke_own_token(caller: Caller, token_id: str) -> None:
-    """Revoke a token or a session of the caller, and write an audit entry. Raise UnknownToken."""
-    tokens.revoke(caller.email or "", token_id)
-    _log_change("revoked", caller, caller.user_id, token_id)
+    """Revoke a token or a session of the caller with its descendants, and write audit entries. Raise UnknownToken."""
+    for revoked_id in revoke_token(caller.email or "", token_id, caller):
+        _log_change("revoked", caller, caller.user_id, revoked_id)
 
 
-def find_valid_descendants(email: str, token_id: str) -> list[Token]:
-    """Return the valid tokens and sessions that a token has created, directly or through others, oldest first."""
-    return [token for token in tokens.get_all(email) if token_id in token.ancestor_ids]
+def revoke_token(email: str, token_id: str, caller: Caller | None = None) -> Iterator[str]:
+    """Revoke a token and its `select_descendants`, and yield the id of each afterwards. Raise UnknownToken."""
+    stored = tokens.get_stored(email)
+    target = next((token for token in stored if token.id == token_id), None)
+    if target is None:
+        raise UnknownToken(email, token_id)
+    # The token goes after its descendants, so that a request that fails halfway can be repeated.
+    yield from _revoke_each([*select_descendants(stored, token_id, caller), target])
+    yield from revoke_descendants(email, token_id, caller)
 
 
-def revoke_descendants(email: str, token_id: str) -> Iterator[Token]:
-    """Revoke the descendants of a token that is no longer valid, and yield each after its revocation.
+def revoke_descendants(email: str, token_id: str, caller: Caller | None = None) -> Iterator[str]:
+    """Like `revoke_token`, for a token that has ended. This includes what its descendants create in the meantime."""
+    while descendants := select_descendants(tokens.get_stored(email), token_id, caller):
+        yield from _revoke_each(descendants)
 
-    This includes the tokens that descendants create in the meantime.
+
+def select_descendants(candidates: Iterable[Token], token_id: str, caller: Caller | None = None) -> list[Token]:
+    """Return the tokens and sessions that end with a token: those that it has created, directly or through others.
+
+    A caller who descends from the token, or is that token, keeps itself and what it has created: that is a rotation.
+    A session stands for the token that started it, unless that is the one to revoke.
     """
-    while descendants := [token for token in tokens.get_stored(email) if token_id in token.ancestor_ids]:
-        for token in descendants:
-            try:
-                tokens.revoke(email, token.id)
-            except UnknownToken:  # someone else was faster
-                continue
-            yield token
+    descendants = [token for token in candidates if token_id in token.ancestor_ids]
+    own = caller.token if caller else None
+    if own is None or token_id not in own.lineage:
+        return descendants
+    is_login_spared = bool(own.parent) and token_id not in (own.id, own.created_by)
+    spared_id = own.created_by if is_login_spared else own.id
+    return [token for token in descendants if spared_id not in token.lineage]
+
+
+def _revoke_each(targets: Iterable[Token]) -> Iterator[str]:
+    for token in targets:
+        try:
+            tokens.revoke(token.email, token.id)
+        except UnknownToken:  # someone else was faster
+            continue
+        yield token.id
 
 
 def _log_change(outcome: str, caller: Caller, user_id: str, token_id: str) -> None:

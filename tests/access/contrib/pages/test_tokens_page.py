@@ -81,14 +81,15 @@ def test_chain_of_tokens_leads_through_a_browser_session(
     browser = log_in(ann)
     child = create(browser, days=365)
     [session_id] = [token.id for token in tokens.get_all(ANN) if token.is_session]
-    submit_form(browser, PATH, revoke=session_id)
+    submit_form(browser, "/logout", PATH)
 
     assert [re.sub(r" object user:\S+", "", line) for line in get_audit_lines(caplog)] == [
         f"token created by token {first_id} token:{session_id}",
         f"token created by token {session_id} token:{verify_token(child).token_id}",
         f"token revoked by token {session_id} token:{session_id}",
     ]
-    call("revoke_token", ANN, first_id, "--with-descendants")
+    assert api_request("GET", "/me", child).status_code == 200
+    call("revoke_token", ANN, first_id)
     assert [api_request("GET", "/me", secret).status_code for secret in (ann, child)] == [401, 401]
 
 
@@ -101,3 +102,56 @@ def test_browser_whose_token_was_revoked_is_not_listed(ann: str) -> None:
     submit_form(browser, PATH, revoke=verify_token(other).token_id)
 
     assert "Another browser" not in browser.get(PATH).text
+
+
+def get_question(browser: Client, token_id: str) -> str:
+    """Return the confirmation of the button that revokes this token."""
+    [question] = re.findall(
+        rf'<details class="ask">((?:(?!<details).)*)value="{token_id}"', browser.get(PATH).text, re.DOTALL
+    )
+    return question
+
+
+def test_page_names_the_tokens_that_end_with_one(ann: str, api_request: APIRequest) -> None:
+    browser = log_in(ann)
+    leaked = create(browser)
+    child = api_request("POST", "/tokens", leaked, {"name": "<Thief>", "scopes": ["self"]}).json()["token"]
+
+    question = get_question(browser, verify_token(leaked).token_id)
+    submit_form(browser, PATH, revoke=verify_token(leaked).token_id)
+
+    assert re.search("were created with it, and end too:.*&lt;Thief&gt;", question, re.DOTALL)
+    assert "logs you out" not in question
+    assert api_request("GET", "/me", child).status_code == 401
+
+
+def test_page_says_that_revoking_the_token_of_the_login_logs_out(ann: str, api_request: APIRequest) -> None:
+    browser = log_in(ann)
+    new = create(browser)
+
+    question = get_question(browser, verify_token(ann).token_id)
+    submit_form(browser, PATH, revoke=verify_token(ann).token_id)
+
+    assert "You logged in with this token, so revoking it logs you out." in question
+    assert "Backup" not in question
+    assert (browser.get(PATH).status_code, api_request("GET", "/me", new).status_code) == (302, 200)
+
+
+def test_login_with_a_rotated_token_survives_the_revocation_of_the_old_one(ann: str) -> None:
+    browser = log_in(create(log_in(ann)))
+
+    submit_form(browser, PATH, revoke=verify_token(ann).token_id)
+
+    assert browser.get(PATH).status_code == 200
+
+
+def test_ending_another_session_names_and_ends_its_tokens(ann: str, api_request: APIRequest) -> None:
+    made_there = create(log_in(ann))
+    session_id = verify_token(made_there).token.created_by
+    here = log_in(ann)
+
+    question = get_question(here, session_id)
+    submit_form(here, PATH, revoke=session_id)
+
+    assert "Backup" in question
+    assert api_request("GET", "/me", made_there).status_code == 401
