@@ -17,6 +17,8 @@ from common.downstream import get_downstream_client
 AUTH_HEADER = "Authorization"
 AUTH_SCHEME = "Bearer"
 SESSION_COOKIE = "w2meet_session"
+# A random value that is no credential. It outlasts an expired session, so page-cache.js can tell that from a logout.
+VISIT_COOKIE = "w2meet_visit"
 MAX_TOKEN_LENGTH = 16 * 1024  # Entra ID lists all groups of a user in its tokens
 
 _TOKEN_PATTERN = re.compile(r"[A-Za-z0-9._~+/-]+=*")  # RFC 6750, section 2.1

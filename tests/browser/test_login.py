@@ -283,6 +283,9 @@ def test_back_button_shows_no_forgotten_personal_link(
     page.wait_for_url(f"{system.users}/event/{poll['id']}")
     page.get_by_label("Your name", exact=True).fill("Dora")
     page.get_by_role("button", name="Save", exact=True).click()
+    page.get_by_role("button", name="No, I’m someone else").click()
+    page.get_by_label("Your name", exact=True).fill("Dora")
+    page.get_by_role("button", name="Save", exact=True).click()
     link = page.locator("#personal input").input_value()
 
     assert link not in log_out_and_go_back(page, system, forgets_events=True)
@@ -363,20 +366,20 @@ def test_organizer_whose_session_has_ended_logs_in_to_her_response(
     page.on("dialog", lambda dialog: dialog.accept())
     log_in(page, token)
     name = page.get_by_label("Your name", exact=True)
-    name.fill("Annie")
+    name.fill("Ann")
     hour_cell(page, "12:00").click()
-    expect(page.locator("#people")).to_contain_text("Annie")
+    expect(page.locator("#people")).to_contain_text("Ann")
     assert "w2meet_event" not in {cookie["name"] for cookie in page.context.cookies()}
 
     page.context.clear_cookies(name=get_session_cookie(page)["name"])
     page.goto(page.url)
-    name.fill("Annie")
+    name.fill("Ann")
     hour_cell(page, "13:00").click()
 
     expect(page.locator("[data-taken]")).to_contain_text("If that is you, log in")
     page.locator("[data-taken]").get_by_role("link", name="Log in").click()
     log_in(page, token)
-    expect(name).to_have_value("Annie")
+    expect(name).to_have_value("Ann")
 
 
 def test_key_that_release_1_9_has_stored_ends_with_its_session(system: System, token: str, open_page: OpenPage) -> None:

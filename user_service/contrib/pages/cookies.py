@@ -1,5 +1,6 @@
-"""Cookies of the event pages. All but the list of recent events are scoped to the path of one event."""
+"""Cookies of the event pages. All but the lists of recent events are scoped to the path of one event."""
 
+import re
 from collections.abc import Iterable
 from enum import StrEnum
 from http.cookies import Morsel
@@ -7,7 +8,8 @@ from itertools import islice, product
 
 from django.http import HttpRequest, HttpResponse
 
-from user_service.contrib.events.identifiers import is_key
+from user_service.access.models import Caller
+from user_service.contrib.events.identifiers import hash_key, is_key
 from user_service.contrib.pages.paths import event_path
 
 KEY_COOKIE = "w2meet_event"  # the active key, of the organizer or of a participant
@@ -17,6 +19,7 @@ _TIMEZONE_CHOICE_COOKIE = "w2meet_event_clock"  # "event" selects the event's ti
 _FLASH_COOKIE = "w2meet_event_saved"
 # Not in localStorage, which Safari clears after a week without a visit.
 _RECENT_EVENTS_COOKIE = "w2meet_events"
+_LOGIN_EVENTS_COOKIE = re.compile(rf"{_RECENT_EVENTS_COOKIE}_[0-9a-f]{{8}}")
 
 MAX_OTHER_KEYS = 20
 # `forget_events` sends three headers for each. By default, HAProxy accepts 101 headers.
@@ -73,20 +76,37 @@ def replace_keys(
         _set_cookie(request, response, _OTHER_KEYS_COOKIE, _SEPARATOR.join(other_keys), event_path(event_id))
 
 
-def get_recent_event_ids(request: HttpRequest) -> list[str]:
-    """Return the events that this browser has opened, the most recent first."""
-    return get_event_ids(request, _RECENT_EVENTS_COOKIE)
+def get_recent_event_ids(request: HttpRequest, caller: Caller | None) -> list[str]:
+    """Return the events that this browser has opened under the caller's login, and then those opened without one."""
+    return _merge_recent_events(request, [_get_recent_events_cookie(caller), _RECENT_EVENTS_COOKIE])
 
 
-def add_recent_event(request: HttpRequest, response: HttpResponse, event_id: str) -> None:
-    event_ids = list(dict.fromkeys([event_id, *get_recent_event_ids(request)]))
-    _set_cookie(request, response, _RECENT_EVENTS_COOKIE, _SEPARATOR.join(event_ids[:MAX_RECENT_EVENTS]), "/")
+def add_recent_event(request: HttpRequest, response: HttpResponse, event_id: str, caller: Caller | None) -> None:
+    name = _get_recent_events_cookie(caller)
+    event_ids = list(dict.fromkeys([event_id, *get_event_ids(request, name)]))
+    _set_cookie(request, response, name, _SEPARATOR.join(event_ids[:MAX_RECENT_EVENTS]), "/")
 
 
-def forget_events(request: HttpRequest, response: HttpResponse) -> None:
-    """Delete the list of recent events, and the cookies of each of them."""
-    delete_event_cookies(response, get_recent_event_ids(request), (*KEY_COOKIES, _TIMEZONE_CHOICE_COOKIE))
-    response.delete_cookie(_RECENT_EVENTS_COOKIE, samesite="Lax")
+def forget_events(request: HttpRequest, response: HttpResponse, *, include_guests: bool) -> None:
+    """Delete the lists of events that logins have opened. `include_guests` adds the list of guests, and all keys."""
+    names = [name for name in request.COOKIES if _LOGIN_EVENTS_COOKIE.fullmatch(name)]
+    if include_guests:
+        names.insert(0, _RECENT_EVENTS_COOKIE)
+        delete_event_cookies(response, _merge_recent_events(request, names), (*KEY_COOKIES, _TIMEZONE_CHOICE_COOKIE))
+    for name in names:
+        response.delete_cookie(name, samesite="Lax")
+
+
+def _get_recent_events_cookie(caller: Caller | None) -> str:
+    """Each login has its own list, so that the next person does not see it after a session has expired."""
+    if caller is None or caller.email is None:
+        return _RECENT_EVENTS_COOKIE
+    return f"{_RECENT_EVENTS_COOKIE}_{hash_key(caller.user_id or caller.email)[:8]}"
+
+
+def _merge_recent_events(request: HttpRequest, cookie_names: Iterable[str]) -> list[str]:
+    event_ids = dict.fromkeys(event_id for name in cookie_names for event_id in get_event_ids(request, name))
+    return list(event_ids)[:MAX_RECENT_EVENTS]
 
 
 def prefers_event_timezone(request: HttpRequest) -> bool:

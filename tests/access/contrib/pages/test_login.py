@@ -13,6 +13,7 @@ from django.test import Client
 
 from common.api import authentication
 from tests.support.access import ANN, BOB, ROOT, APIRequest
+from tests.support.events import LUNCH
 from tests.support.login import log_in, submit_form, throttle, unreachable_redis
 from tests.support.servers import Service
 from tests.support.stub_server import closed_port
@@ -131,7 +132,7 @@ def test_session_ends_when_somebody_else_becomes_the_user_of_its_email(
 
 
 @pytest.mark.parametrize("forget", [True, False])
-def test_logout_forgets_the_events_of_the_browser_on_demand(api_request: APIRequest, ann: str, *, forget: bool) -> None:
+def test_logout_forgets_the_keys_of_the_browser_on_demand(api_request: APIRequest, ann: str, *, forget: bool) -> None:
     lunch = {"title": "Lunch", "timezone": "UTC", "dates": ["2030-01-07"], "start": "11:00", "end": "15:00"}
     pages = [api_request("POST", "/events", ann, lunch)["Location"].replace("/events/", "/event/") for _ in range(2)]
     ann_browser = log_in(ann)
@@ -145,7 +146,32 @@ def test_logout_forgets_the_events_of_the_browser_on_demand(api_request: APIRequ
     assert deleted == (
         {(f"w2meet_event{part}", page) for part in ("", "_clock", "_others") for page in pages} if forget else set()
     )
-    assert ann_browser.get("/start").text.count(">Lunch") == (0 if forget else 2)
+
+
+def test_events_that_a_login_has_opened_are_listed_only_for_that_login(api_request, ann, bob, root) -> None:
+    guests, anns = (
+        api_request("POST", "/events", root, LUNCH | {"title": title})["Location"].replace("/events/", "/event/")
+        for title in ("Choir", "Therapy")
+    )
+    browser = Client()
+
+    def list_titles() -> list[str]:
+        page = browser.get("/start").text
+        return [title for title in ("Choir", "Therapy") if title in page]
+
+    browser.get(guests)
+    submit_form(browser, "/login", token=ann)
+    browser.get(anns)
+    assert list_titles() == ["Choir", "Therapy"]
+
+    del browser.cookies[authentication.SESSION_COOKIE]  # it has expired
+    assert list_titles() == ["Choir"]
+    submit_form(browser, "/login", token=bob)
+    assert list_titles() == ["Choir"]
+
+    submit_form(browser, "/logout", "/login")
+    assert list_titles() == ["Choir"]
+    assert not any(anns.removeprefix("/event/") in cookie.value for cookie in browser.cookies.values())
 
 
 @pytest.mark.parametrize(("fields", "max_bytes"), [({}, 2000), ({"forget": "1"}, 15_000)])

@@ -7,11 +7,10 @@ from user_service.contrib.pages import cookies, upgrades
 
 
 class LogoutView(openid_views.LogoutView):
-    """End the session. `forget` also deletes the cookies of all recent events."""
+    """End the session, and forget the events that it has opened. `forget` also deletes the cookies of guests."""
 
     def post(self, request: HttpRequest) -> HttpResponse:
         response = super().post(request)
         upgrades.delete_login_keys(request, response)
-        if "forget" in request.POST:
-            cookies.forget_events(request, response)
+        cookies.forget_events(request, response, include_guests="forget" in request.POST)
         return response
