@@ -5,6 +5,7 @@ them by name for the whole process.
 """
 
 import codecs
+import json
 import re
 import reprlib
 from collections.abc import Callable, Iterable, Iterator
@@ -36,13 +37,6 @@ _STRAY_TEXT = re.compile(r"(?=[A-Z-]*+[a-z])[A-Za-z-]++: |(?:BEGIN|END|begin|end
 _CALENDAR_END = re.compile(r"END:\s*VCALENDAR(?:.*?(BEGIN:VCALENDAR)\s*$)?", re.IGNORECASE)
 _EVENT_START = re.compile(rb"[\r\n]BEGIN:VEVENT", re.IGNORECASE)
 _BLOCK_BYTES = 256 << 10
-# How a file in each encoding starts. UTF-32 must come first, because its byte order mark starts like that of UTF-16.
-_ENCODING_PREFIXES: dict[str, bytes | tuple[bytes, ...]] = {
-    "utf-32": (codecs.BOM_UTF32_LE, codecs.BOM_UTF32_BE),
-    "utf-16": (codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE),
-    "utf-16-le": b"B\0E\0",
-    "utf-16-be": b"\0B\0E",
-}
 
 
 class CalendarError(ValueError):
@@ -149,9 +143,9 @@ def parse_duration(text: str) -> timedelta:
 
 def to_utf8(body: bytes) -> bytes:
     """Convert UTF-16 and UTF-32 to UTF-8, and remove a byte order mark. Supersets of ASCII are left as they are."""
-    for encoding, prefixes in _ENCODING_PREFIXES.items():
-        if body.startswith(prefixes):
-            return body.decode(encoding, errors="replace").encode()
+    encoding = json.detect_encoding(body)
+    if not encoding.startswith("utf-8"):
+        return body.decode(encoding, errors="replace").encode()
     return body.removeprefix(codecs.BOM_UTF8)
 
 

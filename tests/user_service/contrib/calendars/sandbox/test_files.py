@@ -34,7 +34,8 @@ def archive(*names: str, content: bytes = calendar(event(NINE))) -> bytes:
 
 
 @pytest.mark.parametrize(
-    "encoding", ["utf-8", "utf-8-sig", "utf-16", "utf-16-le", "utf-16-be", "utf-32", "cp1252", "iso8859-15", "cp850"]
+    "encoding",
+    ["utf-8", "utf-8-sig", "utf-16", "utf-16-le", "utf-16-be", "utf-32", "utf-32-be", "cp1252", "iso8859-15", "cp850"],
 )
 def test_file_may_have_any_usual_encoding(encoding):
     content = TEXT.encode(encoding)
