@@ -9,7 +9,7 @@ from common.domain.timezones import DAY, is_same_timezone
 from common.ical import WEEKDAYS
 from user_service.ical import components
 from user_service.ical.components import DEFAULT_TIMEZONE_PROPERTY, Component, Property
-from user_service.ical.tzid import resolve_timezone
+from user_service.ical.tzid import resolve_user_timezone
 
 UTC_SUFFIX = "Z"
 LOWEST_PRIORITY = 10
@@ -82,7 +82,7 @@ def parse_timezone(component: Component, name: str) -> str | None:
     elif not (tzid := prop.params.get("TZID", "")):
         return None
     try:
-        return resolve_timezone(tzid)
+        return resolve_user_timezone(tzid)
     except ValueError as exc:
         raise PropertyError(name, str(exc)) from None
 

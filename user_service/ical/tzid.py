@@ -29,6 +29,13 @@ def resolve_timezone(tzid: str) -> str:
     return _look_up(tzid) or _guess(tzid) or timezones.get_timezone(tzid).key
 
 
+def resolve_user_timezone(tzid: str) -> str:
+    """Like `resolve_timezone`, for the time zone that a user gets: an unknown city may differ from its region."""
+    if has_unknown_city(tzid):
+        raise ValueError(f"{tzid[:64]!r} has an unknown city. Write an IANA name, such as America/Phoenix.")
+    return resolve_timezone(tzid)
+
+
 def has_unknown_city(tzid: str) -> bool:
     """Return whether `resolve_timezone` goes by the region alone, as for "Mountain Time - Tucson"."""
     label = None if _look_up(tzid) else parse_label(tzid)
