@@ -172,6 +172,9 @@ class BrowsableAPIRenderer(renderers.BrowsableAPIRenderer):
         if not is_problem_document(response.data):
             return {**context, "notes": view.get_notes()}
         context["error"] = build_error_banner(response.data, body)
+        method = str(request.method)
+        if method in METHODS_WITH_BODY and self.offers.allows(method):
+            context["rejected_form_id"] = method.lower()
         if get_body_length(request) > MAX_ECHOED_BYTES:
             context["notes"] = [f"The forms do not show what you sent, because it exceeds {MAX_ECHOED_BYTES} bytes."]
         if response.status_code == HTTPStatus.PRECONDITION_FAILED and (values := self.offers.get_stored_values()):

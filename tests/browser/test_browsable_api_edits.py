@@ -132,6 +132,9 @@ def test_week_that_was_changed_elsewhere_is_shown_before_it_is_replaced(visitor,
     assert fetch_days(week) == ["friday"]
     assert "nothing was changed" in read(visitor, ALERT, "textContent")
     assert "Fri 10:00-11:00" in read(visitor, STORED, "textContent")
+    read(visitor, link("Go to your input"), "click()")
+    visitor.wait_for(ALERT)  # the link has not loaded the page again
+    eventually(lambda: visitor.evaluate("location.hash === '#put' && scrollY > 0"), "the form")
     assert read(visitor, control("intervals")) == "Tue 9-17"
     assert submit(visitor, "PUT") == 200
     assert fetch_days(week) == ["tuesday"]

@@ -146,3 +146,17 @@ def test_days_that_match_no_date_are_rejected(client, last):
     body = {"from": "2030-01-08", **last, "days": ["sunday", "monday"], "intervals": []}
 
     assert get_field_errors(client.post(OVERRIDES, body, format="json")) == [("days", "no_dates")]
+
+
+def test_search_without_a_match_says_so_at_the_top(client):
+    assert "Nothing found" in get_banner(client.get("/users?search=zoe", headers={"Accept": BROWSER}))
+    assert 'role="status"' not in client.get("/users?search=ann", headers={"Accept": BROWSER}).text
+
+
+def test_banner_of_a_rejected_form_links_to_that_form(client):
+    page = submit(client.put, WEEK, intervals="Funday 9-17")
+
+    assert 'href="#put"' in get_banner(page)
+    assert 'id="put"' in page.text
+    assert "href" not in get_banner(client.get("/users?limit=x", headers={"Accept": BROWSER}))
+    assert "href" not in get_banner(submit(client.put, "/users/eve@example.org/availability", intervals=""))
