@@ -100,7 +100,7 @@ def test_sharing_list_decides_whom_a_token_may_book(
     assert api_request("PUT", "/bookings/one", personal, build_booking(BOB)).status_code == 404
     assert api_request("PUT", "/bookings/one", bot, build_booking(BOB)).status_code == 201
     share("list", people=[ANN])
-    assert api_request("PUT", "/bookings/one", personal, build_booking(BOB, hour=10)).status_code == 200
+    assert api_request("PUT", "/bookings/two", personal, build_booking(BOB, hour=10)).status_code == 201
 
 
 @pytest.mark.usefixtures("private")

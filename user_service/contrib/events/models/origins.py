@@ -200,6 +200,8 @@ class ApiBooking(_Origin):
         reply_to: The address for replies to the invitations.
         invitation_timezone: The time zone that the client chose for a single meeting, which is stored in UTC. Invitees
             who are not users read the time in it.
+        booked_by_id: The user who made it, and who alone may change it with the scope `bookings`. Unlike
+            `Event.creator_id`, this makes nobody an organizer.
     """
 
     rules: ClassVar[Rules] = Rules(
@@ -218,6 +220,7 @@ class ApiBooking(_Origin):
     description: str | None = None
     reply_to: str | None = None
     invitation_timezone: str | None = None
+    booked_by_id: str | None = None
 
     def to_poll(self, slot: Slot) -> Poll:
         """Return the poll about the UTC dates that this time touches.
