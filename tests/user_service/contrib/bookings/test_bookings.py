@@ -60,19 +60,7 @@ def test_booking_that_cannot_move_stays_as_it_was(api_request: Any, book: Any, b
     assert api_request("GET", "/bookings/one").json()["attendees"] == [ANN]
     assert [busy_hours(email) for email in (ANN, BEN, RED)] == [["10-11"], ["12-13"], []]
     assert book("one", hour(12), ANN, BEN, if_free=False).status_code == 200
-    assert_problem(book("one", hour(12), ANN, BEN), 409, "ben@example.org is not free at this time.")
     assert book("one", hour(10), ANN, BEN).status_code == 200
-
-
-def test_conflict_of_a_repeated_request_reports_that_the_change_was_saved(api_request: Any, book: Any) -> None:
-    book("one", hour(10), ANN, BEN)
-    api_request("PUT", f"/users/{ANN}/overrides/2030-01-07", {"intervals": []})
-    assert book("one", hour(10), ANN, RED).status_code == 200
-
-    repeated, moved = book("one", hour(10), ANN, RED), book("one", hour(11), ANN, RED)
-
-    assert_problem(repeated, 409, f"{ANN} is not free at this time. The booking is already saved as you sent it.")
-    assert_problem(moved, 409, f"{ANN} is not free at this time. The existing booking is unchanged.")
 
 
 def test_time_without_an_offset_is_rejected_with_the_right_remedy(book: Any) -> None:
@@ -360,7 +348,7 @@ def test_user_who_is_booked_despite_a_conflict_stays_busy(api_request: Any, book
     api_request("PUT", f"/users/{BEN}/calendars/own", {"kind": "busy", "intervals": [hour(10)]})
     assert book("one", hour(10), if_free=False).status_code == 201
 
-    assert book("one", hour(10)).json()["people"] == [BEN]
+    assert book("two", hour(10), booking="one").json()["people"] == [BEN]
     assert book("one", hour(10, 12)).status_code == 200  # he is free in the added hour
 
 

@@ -17,7 +17,11 @@ from user_service.contrib.events.permissions import Credentials
 from user_service.contrib.events.services.attendance import check_can_decline
 from user_service.contrib.events.services.booking import build_rescheduled_booking
 from user_service.contrib.events.services.changes import change_meeting
-from user_service.contrib.events.services.validation import check_within_hours, validate_series
+from user_service.contrib.events.services.validation import (
+    check_within_hours,
+    validate_schedule_change,
+    validate_series,
+)
 
 # The names of participants, or True for all required participants.
 ParticipantSelection = Sequence[str] | Literal[True]
@@ -130,6 +134,7 @@ def build_rescheduled(
     if not event.is_running_as(slot, series, now):
         event = changes.carry_moved_dates(event, replace(event, slot=slot, series=series), now)
     new = _build_with_schedule(aggregate, event, credentials)
+    validate_schedule_change(aggregate.event, new.event, now)
     for name in without:
         if participant := new.get_participant(name):
             check_can_decline(new.event, participant, credentials)
@@ -152,8 +157,10 @@ def _get_selected_gains(
     selection: ParticipantSelection, buffer: int, old: EventAggregate, new: EventAggregate, now: datetime
 ) -> Gains:
     """Return the gains of these participants, by the names as given. Someone who has not responded is never free."""
+    if old.event.meetings == new.event.meetings:  # a retry, whose `buffer` the poll has not stored
+        return {}
     names = [participant.name for participant in new.required_participants] if selection is True else selection
-    gains = changes.get_gains_or_all(old, new, now, buffer)
+    gains = changes.get_gains(old, new, now, buffer)
     selected = {}
     for name in names:
         participant = new.get_participant(name)
