@@ -87,16 +87,47 @@ def test_browser_without_cookies_shows_the_time_zone_of_the_event(system: System
     expect(page.locator(".facts")).to_contain_text("UTC time")
 
 
-def test_time_zone_is_found_by_its_city(system: System, open_page: OpenPage) -> None:
-    page = open_page(f"{system.suggestions}/find", timezone_id="Europe/Berlin")
-    page.get_by_text("More options").click()
+def test_search_selects_a_time_zone_only_while_it_is_the_only_match(system: System, open_page: OpenPage) -> None:
+    page = open_page(f"{system.users}/week", timezone_id="Europe/Berlin")
     zones, search = page.get_by_label("Time zone"), page.get_by_label("Search for a city")
+    nothing, several = "Not in the list. Try a large city nearby.", "Choose one of the matches in the list."
 
-    search.fill("buenos aires")
-    expect(zones).to_have_value("America/Argentina/Buenos_Aires")
+    for city, tz_name, hint in [
+        ("Munich", "Europe/Berlin", nothing),
+        ("Boston", "Europe/Berlin", nothing),
+        ("Delhi", "Europe/Berlin", nothing),
+        ("東京", "Europe/Berlin", nothing),
+        ("Tokyo Bay", "Europe/Berlin", nothing),
+        ("Porto", "Europe/Berlin", several),
+        ("São Paulo", "America/Sao_Paulo", ""),
+        ("St. John’s", "America/St_Johns", ""),
+    ]:
+        search.clear()
+        search.press_sequentially(city)
+        assert (city, zones.input_value()) == (city, tz_name)
+        expect(page.locator(".zone-search + [aria-live]")).to_have_text(hint)
+
+
+def test_time_zone_of_one_search_is_stored_although_the_next_finds_nothing(system: System, open_page: OpenPage) -> None:
+    page = open_page(f"{system.users}/week", timezone_id="Europe/Berlin")
+    zones, search = page.get_by_label("Time zone"), page.get_by_label("Search for a city")
+    search.press_sequentially("buenos aires")
+    zones.select_option("America/Argentina/Buenos_Aires")
     search.fill("no such city")
     expect(zones).to_have_value("America/Argentina/Buenos_Aires")
     expect(zones.locator("option", has_text="Asia/Tokyo")).to_have_count(1)
+    search.fill("Lisbon")
+    page.get_by_label("Email").first.fill("ines@example.org")
+    page.get_by_label("Name").fill("Inês")
+
+    search.clear()
+    search.press_sequentially("Munich")
+    page.get_by_role("button", name="Continue").click()
+
+    page.wait_for_url("**/week/ines@example.org*")
+    user = f"{system.users}/users/ines@example.org"
+    assert requests.get(user, timeout=30).json()["timezone"] == "Europe/Lisbon"
+    requests.delete(user, timeout=30)
 
 
 @pytest.mark.parametrize("tz_name", ["Etc/Unknown", "Europe/Atlantis"])
