@@ -210,3 +210,30 @@ def test_other_pages_can_embed_the_picture(heatmap_url: str, system: System, ope
     )
 
     assert width == 392
+
+
+def test_map_has_the_best_time_of_the_same_search(system: System, ann: str, bob: str, open_page: OpenPage) -> None:
+    page = open_page(f"{system.suggestions}/find?{ATTENDEES}&start=2030-01-07T20:00:00%2B01:00", **PHONE)
+    expect(page.locator(".meetings h2")).to_have_text("Mon 14 Jan, between 10:00 and 12:00")
+
+    page.get_by_role("link", name="Heat map").first.click()
+
+    expect(hour(page, "Mon 14 Jan 10:00 to 11:00: 2 of 2 free")).to_be_visible()
+    assert page.evaluate("document.documentElement.scrollWidth <= innerWidth")
+
+
+def test_meeting_survives_a_changed_search_on_the_map(system: System, ann: str, bob: str, open_page: OpenPage) -> None:
+    meeting = {"duration=90", "prefer=last", "align=", "title=Review"}
+    page = open_page(f"{system.suggestions}/find?{ATTENDEES}&start=2030-01-07&{'&'.join(meeting)}")
+    page.get_by_role("link", name="Heat map").first.click()
+    page.get_by_text("Change the search").click()
+    page.get_by_label("First day").fill("2030-01-14")
+    page.get_by_role("button", name="Show the heat map").click()
+    page.wait_for_url(lambda url: "start=2030-01-14" in url)
+    picture = page.get_by_role("link", name="Save as a picture").evaluate("link => link.href")
+    assert page.request.get(picture).ok
+
+    page.get_by_role("link", name="Best times").click()
+
+    expect(page.locator("[name=duration]:checked")).to_have_value("90")
+    assert meeting <= set(page.url.split("&"))

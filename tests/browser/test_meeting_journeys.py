@@ -287,3 +287,15 @@ def test_creator_manages_a_poll_from_a_second_device(system: System, log_in: Log
     first_device.reload()
     expect(first_device.get_by_role("heading", name="Long lunch")).to_be_visible()
     expect(first_device.locator(".agreed .time")).to_contain_text("Scheduled:")
+
+
+@pytest.mark.extended
+def test_heat_map_adds_the_visitor_like_best_times(system: System, log_in: LogIn) -> None:
+    ann = log_in(ANN)
+
+    ann.goto(f"{system.availability}/heatmap?attendees={BOB},{CYD}&min_attendees=1&timezone=UTC&{SEARCH_WINDOW}")
+
+    expect(ann.get_by_role("heading", level=1)).to_have_text("When free: Ann, Bob and Cyd")
+    for tab in ("Best times", "Heat map"):
+        ann.get_by_role("link", name=tab).first.tap()
+        expect(ann.locator("[name=min_attendees]")).to_have_value("2")

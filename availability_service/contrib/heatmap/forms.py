@@ -1,18 +1,35 @@
 """The form of the heat map page."""
 
-from dataclasses import replace
+from typing import Any
+
+from django import forms
+from django.http import QueryDict
 
 from common.contrib.pages.queries import AvailabilityQueryForm
-from common.domain.timezones import DAY, from_local, to_local
-from common.domain.window import DEFAULT_DAYS
+
+# What *Best times* knows about the meeting. A heat map does not depend on it.
+_MEETING_PARAMS = ("duration", "title", "prefer", "align", "step", "limit", "seed")
 
 
 class HeatmapForm(AvailabilityQueryForm):
-    """An availability query whose default window ends at midnight, so that the map has no partial eighth column."""
+    """An availability query that keeps the parameters of *Best times*, for the way back to that page."""
+
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        self._meeting_params = {name: self.data[name] for name in _MEETING_PARAMS if name in self.data}
+        for name in self._meeting_params:
+            self.fields[name] = forms.CharField(required=False, widget=forms.HiddenInput)
 
     def clean(self) -> None:
+        for name in self._meeting_params:
+            self.cleaned_data.pop(name, None)
         super().clean()
-        if not self.errors and "end" not in self.api_params:
-            window = self.validated_data["window"]
-            midnight = to_local(window.start, window.tz).replace(hour=0, minute=0) + DEFAULT_DAYS * DAY
-            self.validated_data["window"] = replace(window, end=from_local(midnight, window.tz))
+
+    def to_api_query_dict(self) -> QueryDict:
+        """Return only the parameters that /availability/heatmap accepts."""
+        return super().to_query_dict()
+
+    def to_query_dict(self) -> QueryDict:
+        params = self.to_api_query_dict()
+        params.update(self._meeting_params)
+        return params

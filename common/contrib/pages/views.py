@@ -1,13 +1,18 @@
 """The base view of the pages "Find a time" and "Heat map"."""
 
 from collections.abc import Mapping
+from contextlib import suppress
 from http import HTTPStatus
 from typing import Any, ClassVar
 from urllib.parse import urlencode, urljoin
 
-from django.http import HttpRequest, HttpResponse, HttpResponseRedirect
+from django.conf import settings
+from django.http import HttpRequest, HttpResponse, HttpResponseRedirect, QueryDict
 
+from common.api.emails import normalize_email
 from common.api.exceptions import APIProblem, get_retry_after
+from common.contrib.pages import cookies
+from common.contrib.pages.fields import split_addresses
 from common.contrib.pages.queries import (
     MAX_QUERY_STRING_LENGTH,
     AvailabilityQueryForm,
@@ -51,7 +56,29 @@ class AvailabilityQueryView(PageView):
         return self.render_to_response(context)
 
     def get_form(self, request: HttpRequest) -> AvailabilityQueryForm:
-        return self.form_class.from_query(request.GET)
+        return self.form_class.from_query(self.add_visitor(request.GET))
+
+    def get_visitor_email(self) -> str:
+        """Return the email of the login or, with ACCESS=open, the one that the browser remembers. It may be empty."""
+        if settings.IS_OPEN:
+            return cookies.get_visitor_email(self.request)
+        return getattr(self.request.user, "email", None) or ""
+
+    def add_visitor(self, params: QueryDict) -> QueryDict:
+        """Return the search with the logged-in visitor, unless it names them. They attend whatever they book."""
+        email = self.get_visitor_email()
+        if settings.IS_OPEN or not email:
+            return params
+        attendees = split_addresses("\n".join(params.getlist("attendees")))
+        optional_attendees = split_addresses("\n".join(params.getlist("optional_attendees")))
+        if not attendees or email in map(normalize_email, [*attendees, *optional_attendees]):
+            return params
+        params = params.copy()
+        params.appendlist("attendees", email)
+        with suppress(ValueError):  # there is no quorum, or the form reports it
+            if (quorum := int(params.get("min_attendees", ""))) > 0:
+                params["min_attendees"] = str(quorum + 1)  # it counts the others
+        return params
 
     def get_result_context(self, form: Any, query: AvailabilityQuery) -> dict[str, Any]:
         """Run a query, and return the template context for its result. May raise `APIProblem`.

@@ -1,6 +1,5 @@
 """The page "Find a time"."""
 
-from contextlib import suppress
 from dataclasses import replace
 from typing import Any
 from urllib.parse import urljoin
@@ -8,8 +7,7 @@ from urllib.parse import urljoin
 from django.conf import settings
 from django.http import HttpRequest, HttpResponse, HttpResponseBase, HttpResponseRedirect, QueryDict
 
-from common.api.emails import normalize_email
-from common.contrib.pages.cookies import get_visitor_email, get_visitor_timezone
+from common.contrib.pages.cookies import get_visitor_timezone
 from common.contrib.pages.fields import split_addresses
 from common.contrib.pages.views import AvailabilityQueryView
 from common.middleware import set_security_headers
@@ -42,13 +40,11 @@ class FindView(AvailabilityQueryView):
         The page "My week" links here with one attendee and nothing about the meeting. That only prefills the form.
         """
         params = _apply_defaults(request.GET)
-        emails = _list_emails(params, default_attendee=self._get_visitor_email())
+        emails = _list_emails(params, default_attendee=self.get_visitor_email())
         has_meeting_params = "duration" in request.GET or "last_day" in request.GET
         is_prefill_link = len(emails) == 1 and not has_meeting_params
         if "attendees" in request.GET and not is_prefill_link:
-            if not settings.IS_OPEN and "reschedule" not in params:
-                _add_organizer(params, self._get_visitor_email())
-            return FindForm.from_query(params)
+            return FindForm.from_query(params if "reschedule" in params else self.add_visitor(params))
         params["attendees"] = "".join(f"{email}\n" for email in emails)
         return FindForm.prefilled(params)
 
@@ -67,14 +63,9 @@ class FindView(AvailabilityQueryView):
 
     def get_result_context(self, form: FindForm, query: AvailabilityQuery) -> dict[str, Any]:
         suggestions = suggest_meetings(replace(query, include_names=True), form.criteria)
-        email = self._get_visitor_email()
+        email = self.get_visitor_email()
         visitor = Visitor(email, get_visitor_timezone(self.request), is_logged_in=bool(email) and not settings.IS_OPEN)
         return build_result_context(form, suggestions, visitor)
-
-    def _get_visitor_email(self) -> str:
-        if settings.IS_OPEN:
-            return get_visitor_email(self.request)
-        return getattr(self.request.user, "email", None) or ""
 
 
 def _apply_defaults(params: QueryDict) -> QueryDict:
@@ -83,18 +74,6 @@ def _apply_defaults(params: QueryDict) -> QueryDict:
         params[name] = params.get(name) or default
     params.setdefault("align", DEFAULT_ALIGN)  # an empty value means "at any minute"
     return params
-
-
-def _add_organizer(params: QueryDict, email: str) -> None:
-    """Add the logged-in visitor to a search that does not name them, because they attend whatever they book."""
-    attendees = split_addresses("\n".join(params.getlist("attendees")))
-    named = _list_emails(params, default_attendee="")
-    if not (email and attendees) or email in map(normalize_email, named):
-        return
-    params.appendlist("attendees", email)
-    with suppress(ValueError):  # there is no quorum, or the form reports it
-        if (quorum := int(params.get("min_attendees", ""))) > 0:
-            params["min_attendees"] = str(quorum + 1)  # it counts the others
 
 
 def _list_emails(params: QueryDict, default_attendee: str) -> list[str]:
