@@ -7,10 +7,10 @@ from urllib.parse import urlencode
 
 from django.http import HttpRequest, HttpResponse, HttpResponseRedirect
 from django.utils import timezone
-from rest_framework.exceptions import ValidationError
+from rest_framework.exceptions import PermissionDenied, ValidationError
 
 from common.api.emails import parse_email
-from common.api.exceptions import InvalidRequest
+from common.api.exceptions import APIProblem, InvalidRequest
 from common.contrib.pages.cookies import get_visitor_email
 from common.contrib.pages.summary import MeetingSummary
 from common.domain.timezones import to_local
@@ -36,6 +36,7 @@ from user_service.contrib.pages.paths import event_path
 from user_service.contrib.pages.permissions import require_organizer
 from user_service.contrib.pages.serializers import PageBookingSerializer
 from user_service.contrib.pages.views.base import EventPageView
+from user_service.exceptions import UnknownUser
 
 
 class BookingCreateView(PageView):
@@ -171,12 +172,25 @@ def _get_skipped_values(preview: BookingPreview) -> list[str]:
 
 
 class InviteView(EventPageView):
-    """Invite another user to a booking."""
+    """Invite another user to a booking. If that is rejected, show the form again with the cause."""
+
+    template_name = "user_service/event_invite.html"
 
     def post(self, request: HttpRequest, event_id: str) -> HttpResponse:
-        require_organizer(request, event_store.get(event_id).event)
+        aggregate = event_store.get(event_id)
+        require_organizer(request, aggregate.event)
         credentials = get_credentials(request)
         credentials.check_rate_limit(RateLimit.EMAIL)
-        email = parse_email(request.POST.get("email", ""))
-        services.invite(event_id, email, caller=credentials.caller)
+        email = request.POST.get("email", "")
+        try:
+            services.invite(event_id, parse_email(email), caller=credentials.caller)
+        except (APIProblem, PermissionDenied, ValidationError) as exc:
+            context = {
+                "event": aggregate.event,
+                "summary": self.build_summary(aggregate),
+                "email": email,
+                "error": format_exception(exc),
+                "is_unknown_user": isinstance(exc, UnknownUser),
+            }
+            return self.render_to_response(context, status=exc.status_code)
         return HttpResponseRedirect(f"{event_path(event_id)}#people")
