@@ -150,7 +150,7 @@ def test_calendars_are_accessible_with_and_without_errors(
     assert_accessible(page)
 
 
-def test_oversized_file_shows_an_error_page(week: str, open_page: OpenPage, tmp_path: Path) -> None:
+def test_oversized_file_shows_the_form_again_with_the_limit(week: str, open_page: OpenPage, tmp_path: Path) -> None:
     file = tmp_path / "my.ics"
     file.write_bytes(FILE.ljust(TOO_LARGE))
     page = open_page(f"{week}/calendars")
@@ -159,5 +159,9 @@ def test_oversized_file_shows_an_error_page(week: str, open_page: OpenPage, tmp_
     page.locator("#upload_file").set_input_files(file)
     page.get_by_role("button", name="Add", exact=True).click()
 
-    expect(page.get_by_role("alert")).to_contain_text("This is too large to be sent.")
+    expect(page.locator("#upload_file")).to_have_accessible_description(re.compile("This file is too large. .* 10 MB"))
     assert_accessible(page)
+    file.write_bytes(FILE)
+    page.locator("#upload_file").set_input_files(file)
+    page.get_by_role("button", name="Add", exact=True).click()
+    expect_saved(page)

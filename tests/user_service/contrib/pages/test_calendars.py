@@ -356,7 +356,7 @@ def test_replacing_a_calendar_needs_confirmation(visitor: Client, client: APICli
         ({"add": "upload", "file": file().name}, "file", "This field is required."),
         ({"add": "upload", "file": SimpleUploadedFile("my.ics", b"<html>")}, "file", "This is not a calendar"),
         ({"add": "upload", "file": SimpleUploadedFile("my.ics", b"")}, "file", "The submitted file is empty."),
-        ({"add": "upload", "file": file("x" * MAX_CALENDAR_BYTES)}, "file", "This is too large to be sent."),
+        ({"add": "upload", "file": file("x" * MAX_CALENDAR_BYTES)}, "file", "This file is too large."),
         ({"add": "caldav"}, "username", "This field is required."),
     ],
     ids=[
@@ -435,7 +435,7 @@ def test_file_over_the_body_limit_returns_a_page_with_413(server: Service) -> No
 
     assert response.status_code == HTTPStatus.REQUEST_ENTITY_TOO_LARGE
     assert response.headers["Content-Type"] == "text/html; charset=utf-8"
-    assert "This is too large to be sent." in response.text
+    assert "This file is too large." in response.text
 
 
 @pytest.mark.long

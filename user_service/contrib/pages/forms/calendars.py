@@ -1,6 +1,6 @@
 """The forms that add or replace a calendar, one for each kind, and the form for a new password."""
 
-from typing import Any, ClassVar, cast
+from typing import Any, ClassVar, Self, cast
 
 from django import forms
 from django.conf import settings
@@ -8,6 +8,8 @@ from django.core.validators import MaxLengthValidator
 from django.utils.translation import gettext, gettext_lazy
 from rest_framework.exceptions import APIException
 
+from common.api.exceptions import BodyTooLarge
+from common.api.limits import MAX_CALENDAR_BYTES
 from common.contrib.pages.forms import SerializerForm
 from common.web.views import format_exception
 from user_service.contrib.calendars.connect.providers import get_configured_kinds
@@ -252,11 +254,29 @@ class UploadForm(CalendarForm):
     def clean_file(self) -> bytes:
         try:
             return read_calendar_file(self.cleaned_data["file"])
+        except BodyTooLarge:
+            raise forms.ValidationError(_format_too_large()) from None
         except APIException as exc:
             raise forms.ValidationError(format_exception(exc)) from None
 
+    @classmethod
+    def for_oversized_request(cls) -> Self:
+        """Return an empty form with an error. None of the fields of such a request have been read."""
+        form = cls()
+        form.cleaned_data = {}
+        form.add_error("file", _format_too_large())
+        form.status = BodyTooLarge.status_code
+        return form
+
     def add_calendar(self, email: str) -> None:
         save_upload(email, self.calendar, self.cleaned_data["file"], check=self.precondition)
+
+
+def _format_too_large() -> str:
+    text = gettext(
+        "This file is too large. The limit is %(size)s MB. Compress it as a ZIP file, or export fewer years."
+    )
+    return text % {"size": MAX_CALENDAR_BYTES // 1024**2}
 
 
 class PasswordForm(SerializerForm):

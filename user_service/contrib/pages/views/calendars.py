@@ -6,9 +6,12 @@ from urllib.parse import quote, urlencode
 
 from django.http import HttpRequest, HttpResponse, HttpResponseRedirect
 from django.shortcuts import render
+from django.utils.decorators import method_decorator
 from django.utils.translation import gettext, gettext_lazy
+from django.views.decorators.csrf import csrf_exempt, csrf_protect
 from rest_framework.exceptions import NotFound, ParseError, PermissionDenied
 
+from common.api.exceptions import BodyTooLarge, WrappedAPIError
 from common.contrib.pages.forms import SerializerForm
 from common.domain import timezones
 from common.middleware import CSP_SELF, set_security_headers
@@ -26,7 +29,12 @@ from user_service.contrib.calendars.models import ACCOUNT_KINDS, OAUTH_KINDS, RE
 from user_service.contrib.calendars.serializers import INVALID_NAME, NAME_PATTERN
 from user_service.contrib.pages.context.calendars import build_calendar_row
 from user_service.contrib.pages.context.week import build_navigation_context
-from user_service.contrib.pages.forms.calendars import FORM_CLASSES, PasswordForm, get_available_form_classes
+from user_service.contrib.pages.forms.calendars import (
+    FORM_CLASSES,
+    PasswordForm,
+    UploadForm,
+    get_available_form_classes,
+)
 from user_service.contrib.pages.paths import calendars_path
 from user_service.contrib.pages.permissions import require_user_access
 
@@ -35,6 +43,7 @@ ONLY_OWNER_CONNECTS = gettext_lazy(
 )
 
 
+@method_decorator(csrf_exempt, name="dispatch")  # `_run_action` checks the token, which can fail on a large file
 class CalendarsPageView(PageView):
     """List, add, change, sync and remove a user's calendars.
 
@@ -60,6 +69,15 @@ class CalendarsPageView(PageView):
             return response
 
     def post(self, request: HttpRequest, email: str) -> HttpResponse:
+        try:
+            return self._run_action(request, email)
+        except WrappedAPIError as exc:
+            if not isinstance(exc.error, BodyTooLarge):
+                raise
+            return self._render(require_user_access(request, email), UploadForm.for_oversized_request())
+
+    @method_decorator(csrf_protect)
+    def _run_action(self, request: HttpRequest, email: str) -> HttpResponse:
         """Run the action of the button that was pressed.
 
         - `choose`: Select which calendars of an account are synced. `counts` has their ids.
