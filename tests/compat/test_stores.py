@@ -2,6 +2,7 @@
 
 import json
 import re
+from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
@@ -10,7 +11,6 @@ import pytest
 import requests
 
 from tests.compat import stores
-from tests.compat.calls import compare
 from tests.support.commands import run
 from tests.support.releases import PREVIOUS_RELEASE
 from tests.support.servers import Redis, Service, eventually
@@ -30,6 +30,21 @@ CORRECTED = {
 AMBIGUOUS = "both@xn--bcher-kva.example"
 # The calendars of these users were recorded with keys that nobody has kept.
 LOST_KEYS = {"ben@example.org", "uma@example.org"}
+
+
+def compare(expected: Any, actual: Any, place: str = "response") -> Iterator[str]:
+    """Yield each place where something expected is missing or different."""
+    if isinstance(expected, dict) and isinstance(actual, dict):
+        for name, value in expected.items():
+            if name in actual:
+                yield from compare(value, actual[name], f"{place}.{name}")
+            else:
+                yield f"{place} has no {name}"
+    elif isinstance(expected, list) and isinstance(actual, list) and len(expected) == len(actual):
+        for index, (value, other) in enumerate(zip(expected, actual, strict=True)):
+            yield from compare(value, other, f"{place}[{index}]")
+    elif expected != actual:
+        yield f"{place} is {actual!r:.100} instead of {expected!r:.100}"
 
 
 def correct(value: Any) -> Any:

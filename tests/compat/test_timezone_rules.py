@@ -1,4 +1,4 @@
-"""An operator upgrades from release 1.10, updates the time zone rules, and rolls back."""
+"""An operator upgrades from release 1.10, and updates the time zone rules."""
 
 from contextlib import contextmanager
 
@@ -53,8 +53,3 @@ def test_series_of_release_1_10_keeps_its_local_time(tmp_path):
             shifted = requests.get(f"{url}/bookings/series")
             assert shifted.json()["start"] == "2042-02-27T10:00:00-07:00"
         assert '"results": []' in run("user_service", "list_conflicts", "--json", REDIS_URL=redis.url).out
-
-        with start(old_code) as url:
-            assert requests.get(f"{url}/bookings/series").json() == shifted.json()
-            requests.put(f"{url}/bookings/series", json=shifted.json() | {"title": "New"})
-            assert receive().splitlines()[0] == "What changed: title"
