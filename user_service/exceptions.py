@@ -144,12 +144,6 @@ class UserLocked(ServiceUnavailable):
     is_outage = False
 
 
-class LegacyServiceRunning(ServiceUnavailable):
-    """A user-service of the first release is still connected to this Redis."""
-
-    default_code = "old-service-running"
-
-
 class InvalidTransferTarget(Conflict):
     """The data cannot be transferred to this Redis."""
 

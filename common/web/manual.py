@@ -25,11 +25,6 @@ _PROJECT_ROOT = Path(__file__).parents[2]
 _README = "README.md"
 _NON_ANCHOR_CHARACTERS = re.compile(r"[^\w\- ]")  # as on GitHub
 _TITLE_TOKEN_COUNT = 3  # heading_open, inline, heading_close
-# Released URLs of the manual keep working. This maps the folder in such a URL to the one that has the README now.
-_MOVED_FOLDERS = {
-    "common/contrib/people": "common/contrib/pages",
-    "user_service/contrib/events/owners": "user_service/contrib/events",
-}
 
 
 class Group(StrEnum):
@@ -62,7 +57,7 @@ class ManualView(PageView):
         if not kwargs.get("folder"):
             return {"title": "Manual", "contents": _build_contents(other_manuals)}
         titles = get_readme_titles()
-        folder = _MOVED_FOLDERS.get(kwargs["folder"], kwargs["folder"])
+        folder = kwargs["folder"]
         if folder not in titles:
             raise NotFound("The manual has no such page.")
         return {"title": titles[folder], "readme_html": render_readme(folder, tuple(other_manuals.items()))}

@@ -26,9 +26,6 @@ VENV_PYTHON = str(VENV / "bin" / "python")
 DOWNLOADS = VENV / conda_forge.INSTALL_DIR.name
 MUTEX = VENV / "make.lock"
 MARKER = VENV / "created-by-make"
-# What make has put into .venv until 1.12, which left no marker.
-OLD_TRACES = {"mutex", "run", "test", "bench", DOWNLOADS.name}
-STANDARD_ENTRIES = {"bin", "include", "lib", "lib64", "share", "pyvenv.cfg", ".gitignore", ".DS_Store"}
 # Resolved now, because it may be a link in .venv.
 OWN_PYTHON = os.path.realpath(sys.executable)
 PROBE = """
@@ -135,27 +132,19 @@ def is_venv_usable(requested: "Python | None" = None) -> bool:
 
 
 def is_venv_ours() -> bool:
-    """Return whether make may empty .venv. One from before the marker must hold only what make puts there."""
-    if VENV.is_symlink():
-        return False
-    entries = {path.name for path in VENV.glob("*")}
-    if not entries or MARKER.exists():
-        return True
-    # MUTEX is in neither set, so an installation into someone else's environment does not make it ours.
-    if not entries & OLD_TRACES or entries - OLD_TRACES - STANDARD_ENTRIES:
-        return False
-    locked = {package for path in Path().glob("*.lock") for package in parse_lock_file(path)}
-    return set(find_packages().values()) <= locked | {"pip", "setuptools"}
+    """Return whether make may empty .venv."""
+    return not VENV.is_symlink() and (MARKER.exists() or not any(VENV.glob("*")))
 
 
 def is_venv_in_use() -> bool:
-    """A running system locks both files. Until 1.12, it locked only the second."""
-    for path in filter(Path.exists, (VENV / "pyvenv.cfg", Path(os.environ.get("DATA_DIR") or ".data", "lock"))):
-        with path.open("a") as file:
-            try:
-                fcntl.flock(file, fcntl.LOCK_EX | fcntl.LOCK_NB)
-            except BlockingIOError:
-                return True
+    """A running system locks pyvenv.cfg."""
+    try:
+        with (VENV / "pyvenv.cfg").open("r+") as file:
+            fcntl.flock(file, fcntl.LOCK_EX | fcntl.LOCK_NB)
+    except FileNotFoundError:
+        return False
+    except BlockingIOError:
+        return True
     return False
 
 

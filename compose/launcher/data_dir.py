@@ -49,7 +49,7 @@ def lock_data_dir(directory: Path, *, suggest_other: bool = False) -> Iterator[i
     other_folder = "DATA_DIR to use another folder"
     in_use = f"Another W2Meet uses the data in {directory}."
     alternative = f", or set {other_folder}" if suggest_other else ""
-    # This also finds a Redis without the lock: one that was started by hand, or by a launcher before 1.12.
+    # This also finds a Redis without the lock: one that was started by hand.
     if pids := _find_writers(directory):
         sys.exit(f"{in_use} Stop it with `kill {' '.join(map(str, pids))}`{alternative}.")
     lock_path = directory / LOCK_FILE

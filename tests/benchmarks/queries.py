@@ -73,7 +73,7 @@ class RequestFactory:
         """Query the weekly availability of a group, as availability-service does."""
 
         def build(rng: random.Random) -> Request:
-            body = json.dumps({"emails": self._sample_emails(rng, count), "encoding": "compact"}).encode()
+            body = json.dumps({"emails": self._sample_emails(rng, count)}).encode()
             return Request("POST", self.system.users, "/users/availability/query", body)
 
         return build

@@ -75,7 +75,7 @@ def office(tmp_path: Path, program: Callable[[str], str]) -> Iterator[Office]:
 
 
 def test_calendars_add_move_and_cancel_a_meeting(office: Office, tmp_path: Path, program: Callable[[str], str]) -> None:
-    with Worker(command("user_service", "read_calendars"), office.settings):
+    with Worker(command("user_service", "run_worker"), office.settings):
         for hour in (9, 11):
             office.book("Interview", hour, EMAILS[0])
             office.wait_for_email()
@@ -102,7 +102,7 @@ def test_calendars_know_each_date_of_a_series(office: Office, tmp_path: Path) ->
         str(office.exim.port), str(office.exim.tls_port)
     )
     weekly = {"timezone": "Europe/Berlin", "repeat": "weekly", "until": "2030-04-08", "skipped": ["2030-01-14"]}
-    with Worker(command("user_service", "read_calendars"), office.settings):
+    with Worker(command("user_service", "run_worker"), office.settings):
         office.book("Seminar", 9, EMAILS[1], **weekly)
         eventually(lambda: office.exim.mails, "a mail")
     [mail] = office.exim.mails
@@ -117,7 +117,7 @@ def test_calendars_know_each_date_of_a_series(office: Office, tmp_path: Path) ->
 
 def test_password_is_not_sent_to_a_server_with_a_foreign_certificate(office: Office) -> None:
     del office.settings["REQUESTS_CA_BUNDLE"]
-    with Worker(command("user_service", "read_calendars"), office.settings) as reader:
+    with Worker(command("user_service", "run_worker"), office.settings) as reader:
         office.book("Interview", 9, EMAILS[0])
         eventually(lambda: "mail failed: [SSL: CERTIFICATE_VERIFY_FAILED]" in reader.log, "the reason")
     assert office.exim.mails == []
@@ -144,7 +144,7 @@ def test_everyone_has_the_right_entries_although_senders_die_and_the_mail_server
                 office.book(title, rng.randrange(3), *rng.sample(EMAILS, 3), place=rng.choice(["A", "B"]))
             time.sleep(rng.random())
 
-    readers = [Worker(command("user_service", "read_calendars"), office.settings) for _ in range(2)]
+    readers = [Worker(command("user_service", "run_worker"), office.settings) for _ in range(2)]
     rng, kills = random.Random(1), 0
     with readers[0], readers[1]:
         with run_in_threads([partial(use, number) for number in range(CLIENTS)], over):

@@ -340,27 +340,6 @@ def test_venv_into_which_make_has_only_installed_is_not_replaced(machine):
     assert_broken_venv_is_kept(machine)
 
 
-@pytest.mark.parametrize("addition", ["conda-meta", "lib/python3.10/site-packages/mine-1.0.dist-info"])
-def test_venv_into_which_an_earlier_release_has_only_installed_is_not_replaced(machine, addition):
-    machine.create_venv("mutex", "run")
-    (machine.venv / addition).mkdir(parents=True)
-
-    assert_broken_venv_is_kept(machine)
-
-
-@pytest.mark.extended
-@pytest.mark.parametrize("files", [["run"], ["mutex", "run"], ["mutex"]], ids=["1.11", "1.12", "interrupted 1.12"])
-def test_broken_venv_of_an_earlier_release_is_replaced(machine, files):
-    machine.add_program("python3", PYTHON)
-    machine.create_venv(*files)
-    machine.make(".venv/test")
-    machine.remove_venv_python()
-
-    machine.make(".venv/run")
-
-    assert machine.get_venv_python() == PYTHON
-
-
 @pytest.mark.extended
 def test_venv_whose_creation_was_killed_is_replaced(machine):
     machine.add_program("python3", PYTHON)

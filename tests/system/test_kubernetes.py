@@ -191,7 +191,6 @@ def test_service_becomes_ready_without_its_dependencies(cluster: Cluster, name: 
         assert send_request(service, probe | {"path": "/health"}) == 503
         by_address = [{"name": "Host", "value": f"{FIELDS['status.podIP']}:8000"}]
         assert send_request(service, {"path": "/metrics", "httpHeaders": by_address}) == 200
-        assert f"[{FIELDS['status.podIP']}]" in env["ALLOWED_HOSTS"].split(",")  # in brackets, as in URLs
 
 
 def send_request(service: Service, probe: Manifest) -> int | None:

@@ -21,12 +21,6 @@ def test_a_page_is_the_readme_without_its_comments(system: System) -> None:
     assert "<!--" not in page
 
 
-def test_released_page_on_owners_leads_to_the_section_that_replaces_it(system: System) -> None:
-    page = requests.get(f"{system.users}/manual/user_service/contrib/events/owners", timeout=30).text
-
-    assert 'id="whose-response-it-is"' in page
-
-
 def test_index_groups_the_pages(system: System) -> None:
     page = requests.get(f"{system.users}/manual", timeout=30).text
 

@@ -190,7 +190,6 @@ def test_every_command_works(day: Day, tmp_path: Path) -> None:
         ("list_meetings", ANN),
         ("delete_event", event, "--yes"),
         ("allow_account", ANN, f"{'1' * 8}-{'1' * 24}"),
-        ("read_calendars", "--once"),
         ("run_worker", "--once"),
         ("reencrypt_calendars",),
         ("migrate_store",),

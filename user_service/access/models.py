@@ -153,11 +153,10 @@ class Caller:
         return self.email == email and Scope.SELF in self.scopes
 
 
-# With ACCESS=open, this is the caller of every request. `users:write` allows all that `bookings` does, and clients that
-# were generated for release 1.7 or earlier could not parse that scope in GET /me.
+# With ACCESS=open, this is the caller of every request.
 ADMINISTRATOR = Caller(
     email=None,
-    scopes=frozenset(ALL_SCOPES) - {Scope.BOOKINGS},
+    scopes=frozenset(ALL_SCOPES),
     token_id="-",  # noqa: S106
     sees_all=True,
 )

@@ -12,8 +12,7 @@ from redis.retry import Retry
 
 from common.redis_url import CLUSTER, SENTINEL, RedisURL
 
-# Connections of the first release have no name (CLIENT SETNAME), which is how `upgrades` recognizes them.
-CLIENT_NAME = "w2meet"
+CLIENT_NAME = "w2meet"  # in CLIENT LIST and the slow log
 # Each Sentinel gets only this fraction of the timeout, so that there is time to try the next one if it hangs.
 SENTINEL_TIMEOUT_FRACTION = 0.25
 # When Redis Cloud announces maintenance, redis-py would raise the timeout of every command to 10 s.

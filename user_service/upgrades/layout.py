@@ -1,8 +1,7 @@
 """Upgrade the keys of the first release, so that no other module has to know its layout.
 
 That release stored each record under `user:EMAIL`, and all emails under `users`. The users are moved to their buckets
-before anything else is read. A user-service of that release would not find moved users and would create them again, so
-nothing is moved while one is connected.
+before anything else is read.
 
 It also stored emails as they were entered. `bob@xn--bcher-kva.example` and `bob@bücher.example` are the same address,
 and requests are normalized to the second form. Users who are stored under the first are renamed, once per Redis.
@@ -19,18 +18,15 @@ from django.conf import settings
 from common.api.emails import normalize_email
 from common.api.exceptions import ServiceUnavailable
 from common.redis_url import CLUSTER
-from user_service.exceptions import LegacyServiceRunning
 from user_service.store import keys
 from user_service.store.connection import (
     DEFAULT_ALIAS,
     HEALTH_ALIAS,
-    Command,
     bucket_script,
     command,
     compare_and_set,
     run,
     run_all,
-    run_reachable,
     write,
     write_all,
 )
@@ -42,9 +38,6 @@ SCAN_COUNT = 10_000
 UPGRADE_INTERVAL_SECONDS = 10.0
 # Only an internationalized domain has several spellings.
 IDN_PATTERNS = ("*@*[^ -~]*", "*@*xn--*")
-
-# An idle connection of the first release has one of these as its last command.
-_LEGACY_COMMANDS = {"evalsha", "get", "mget", "ping", "script|load", "zcard"}
 
 # If the user exists in both layouts, the record in the bucket is the newer one.
 _MOVE_SCRIPT = """
@@ -113,9 +106,6 @@ def _upgrade() -> bool:
 
     A cluster needs only one successful run, because the first release did not support clusters. Repeating the check
     there would block all requests whenever a single node is frozen.
-
-    Raises:
-        LegacyServiceRunning: A user-service of the first release is connected.
     """
     for _batch_size in move_legacy_users():  # the generator does the work
         pass
@@ -132,35 +122,13 @@ def count_legacy_users(alias: str = DEFAULT_ALIAS) -> int:
     return int(run(command("ZCARD", LEGACY_INDEX), alias))
 
 
-def move_legacy_users(*, force: bool = False) -> Iterator[int]:
-    """Move all users to their buckets, and yield the size of each batch.
-
-    Raises:
-        LegacyServiceRunning: A user-service of the first release is connected. `force` skips this check.
-    """
+def move_legacy_users() -> Iterator[int]:
+    """Move all users to their buckets, and yield the size of each batch."""
     if not count_legacy_users():
         return
-    if not force:
-        _check_no_legacy_service()
     while emails := [email.decode() for email in run(command("ZRANGE", LEGACY_INDEX, 0, BATCH_SIZE - 1))]:
         write_all([bucket_script(_MOVE_SCRIPT, [keys.user(email), _index_key(email)], email) for email in emails])
         yield len(emails)
-
-
-def _check_no_legacy_service() -> None:
-    this_client, clients = run_reachable([Command("", ("CLIENT INFO",)), Command("", ("CLIENT LIST",))])
-    if not this_client or not clients:  # this Redis does not allow listing clients
-        return
-    hosts = {
-        client["addr"].rpartition(":")[0]
-        for client in clients
-        if int(client["db"]) == int(this_client["db"]) and not client["name"] and client["cmd"] in _LEGACY_COMMANDS
-    }
-    if hosts:
-        raise LegacyServiceRunning(
-            f"A user-service of an earlier version is connected to Redis, from {', '.join(sorted(hosts))}. Stop it "
-            "first: it would not find the users that this version moves."
-        )
 
 
 def normalize_emails() -> None:

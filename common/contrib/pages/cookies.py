@@ -16,8 +16,6 @@ from common.middleware import YEAR_SECONDS
 _EMAIL_COOKIE = "w2meet_email"
 # Set by first.js, so that pages can show the visitor's local times.
 TIMEZONE_COOKIE = "w2meet_zone"
-# Set by releases up to 1.3, on the event pages only.
-_LEGACY_TIMEZONE_COOKIE = "w2meet_timezone"
 
 
 def set_visitor_email(request: HttpRequest, response: HttpResponseBase, email: str) -> None:
@@ -45,5 +43,5 @@ def get_visitor_email(request: HttpRequest) -> str:
 
 def get_visitor_timezone(request: HttpRequest) -> str:
     """Return the name of the visitor's time zone, or "" if it is unknown. Some browsers report Etc/Unknown."""
-    name = request.COOKIES.get(TIMEZONE_COOKIE) or request.COOKIES.get(_LEGACY_TIMEZONE_COOKIE, "")
+    name = request.COOKIES.get(TIMEZONE_COOKIE, "")
     return name if name in timezones.get_timezone_names() else ""

@@ -64,9 +64,7 @@ class CalendarsSerializer(ServiceSerializer):
     partial = AttendeesOrCountField(  # type: ignore[assignment]  # the metaclass separates fields from attributes
         help_text="Attendees with an account or a calendar that could only be synced in part."
     )
-    not_connected = AttendeesOrCountField(
-        required=False, help_text="Attendees without a calendar. Always empty with `event`."
-    )
+    not_connected = AttendeesOrCountField(help_text="Attendees without a calendar. Always empty with `event`.")
     readings = serializers.DictField(
         child=SyncStatusSerializer(),
         required=False,

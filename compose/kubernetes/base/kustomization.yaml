@@ -25,9 +25,9 @@ configMapGenerator:
   - {name: settings, envs: [settings.env]}
   - {name: user-service, envs: [user-service.env]}
   - {name: gateway, envs: [gateway.env]}
-# Placeholders, which your overlay replaces. Releases leave these lines alone, so that they conflict with nobody's edits.
+# Placeholders, which your overlay replaces.
 images:
-  - {name: user-service, newName: registry.example.org/w2meet/user-service, newTag: "1.13"}
-  - {name: availability-service, newName: registry.example.org/w2meet/availability-service, newTag: "1.13"}
-  - {name: suggestion-service, newName: registry.example.org/w2meet/suggestion-service, newTag: "1.13"}
-  - {name: gateway, newName: registry.example.org/w2meet/gateway, newTag: "1.13"}
+  - {name: user-service, newName: registry.example.org/w2meet/user-service}
+  - {name: availability-service, newName: registry.example.org/w2meet/availability-service}
+  - {name: suggestion-service, newName: registry.example.org/w2meet/suggestion-service}
+  - {name: gateway, newName: registry.example.org/w2meet/gateway}

@@ -1,10 +1,8 @@
 """Moving users of the first release to buckets: before the first command, or with `migrate_store`."""
 
 import json
-import os
 import random
 import subprocess
-from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from functools import partial
 
@@ -37,14 +35,6 @@ def legacy_redis() -> redis.Redis:
     return client
 
 
-@pytest.fixture
-def legacy_service(legacy_redis: redis.Redis) -> Iterator[None]:
-    """An open connection, like that of a running user-service of the first release."""
-    with redis.Redis.from_url(os.environ["REDIS_URL"]) as connection:
-        connection.get("user:ann@example.org")
-        yield
-
-
 def test_legacy_and_new_users_are_listed_and_counted_together(legacy_redis: redis.Redis, client: APIClient) -> None:
     assert client.post("/users", {"email": "aaron@example.org", "name": "Aaron"}, format="json").status_code == 201
 
@@ -74,7 +64,7 @@ def test_deleted_legacy_user_leaves_nothing_behind(legacy_redis: redis.Redis, cl
 def test_weeks_of_legacy_users_with_invalid_emails_can_be_queried(legacy_redis: redis.Redis, client: APIClient) -> None:
     emails = ["ann@i♥u.example", ANN, "nobody@example.org"]
 
-    batch = client.post(QUERY, {"emails": emails, "encoding": "compact"}, format="json").json()
+    batch = client.post(QUERY, {"emails": emails}, format="json").json()
 
     assert batch["unknown"] == ["nobody@example.org"]
     assert batch["timezones"]["UTC"].keys() == {"ann@i♥u.example"}
@@ -85,32 +75,6 @@ def test_legacy_users_whose_emails_are_now_equal_are_both_kept(legacy_redis: red
 
     names = [user["name"] for user in client.get("/users").json()["results"]]
     assert names.count("Both, in ASCII") == names.count("Both, in Unicode") == 1
-
-
-def test_nothing_is_moved_while_a_legacy_service_is_connected(
-    legacy_redis: redis.Redis, legacy_service: None, client: APIClient
-) -> None:
-    before = sorted(legacy_redis.scan_iter())
-    assert_problem(client.get(user_path(ANN)), 503, "A user-service of an earlier version", code="old-service-running")
-    assert client.post("/users", {"email": "new@example.org", "name": "New"}, format="json").status_code == 503
-    assert "Stop it first" in call("migrate_store").err
-    assert sorted(legacy_redis.scan_iter()) == before
-
-    assert call("migrate_store", "--force").code == 0
-
-    assert client.get(user_path(ANN)).status_code == 200
-
-
-@pytest.mark.long
-def test_service_does_not_start_while_a_legacy_one_is_connected(
-    legacy_redis: redis.Redis, legacy_service: None
-) -> None:
-    started = subprocess.run(
-        Service("user-service").command, check=False, cwd=ROOT, capture_output=True, text=True, timeout=30
-    )
-
-    assert started.returncode != 0
-    assert "This service does not start: A user-service of an earlier version is connected to Redis" in started.stderr
 
 
 def test_command_moves_all_users(legacy_redis: redis.Redis, client: APIClient) -> None:

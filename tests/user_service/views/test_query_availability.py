@@ -19,7 +19,7 @@ def test_weeks_are_hexadecimal_and_grouped_by_time_zone(
     create_user("carl@example.org", timezone="Asia/Kathmandu", availability={"grid": [[1] * 24] * 7})
     emails = ["ann@example.org", "bob@example.org", "carl@example.org", "nobody@example.org"]
 
-    response = query_availability(client, *emails, encoding="compact")
+    response = query_availability(client, *emails)
 
     assert response.status_code == 200
     assert response.json() == {
@@ -29,28 +29,6 @@ def test_weeks_are_hexadecimal_and_grouped_by_time_zone(
         },
         "unknown": ["nobody@example.org"],
     }
-
-
-@pytest.mark.parametrize(
-    ("extra", "has_results"),
-    [
-        ({}, True),
-        ({"encoding": "plain"}, True),
-        ({"encoding": "plain", "start": 0, "end": 1}, True),
-        ({"start": 0, "end": 1}, False),
-        ({"encoding": "compact"}, False),
-    ],
-)
-def test_plain_encoding_adds_results_as_for_get(
-    client: APIClient, ann: dict[str, Any], extra: dict[str, object], has_results: bool
-) -> None:
-    data = query_availability(client, "ann@example.org", "nobody@example.org", **extra).json()
-
-    assert data["timezones"] == {"Europe/Berlin": {"ann@example.org": f"{'007':0<42}"}}
-    assert ("results" in data) == has_results
-    if has_results:
-        looked_up = client.get("/users/availability", {"email": ["ann@example.org", "nobody@example.org"]}).json()
-        assert {name: data[name] for name in looked_up} == looked_up
 
 
 def test_10000_users_take_two_round_trips_to_redis(

@@ -13,12 +13,9 @@ spec:
         - name: main
           env:
             # Allow the public host names, localhost for probes, and the Service names for calls between the services.
-            # After a rollback to 1.25, Prometheus also needs the pod's address, if that is IPv6 (in brackets).
-            - name: POD_IP
-              valueFrom: {fieldRef: {fieldPath: status.podIP}}
             - name: HOSTS
               valueFrom: {configMapKeyRef: {name: settings, key: ALLOWED_HOSTS}}
-            - {name: ALLOWED_HOSTS, value: "localhost,user-service,availability-service,$(POD_IP),[$(POD_IP)],$(HOSTS)"}
+            - {name: ALLOWED_HOSTS, value: "localhost,user-service,availability-service,$(HOSTS)"}
             # Trust the forwarding headers: all requests pass the gateway, which overwrites them.
             - {name: FORWARDED_ALLOW_IPS, value: "*"}
           ports:

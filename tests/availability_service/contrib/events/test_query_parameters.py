@@ -86,8 +86,8 @@ REMEDIES = {
 }
 EXCEPTIONS = {
     (is_forwarded, "names"): "Services exchange bitmasks. The one that the client has called lists the names.",
-    (is_repeated, "min_attendees"): "No release repeats it, and Go clients of 1.10 reject a new field.",
-    (is_repeated, "names"): "No release repeats it, and Go clients of 1.10 reject a new field.",
+    (is_repeated, "min_attendees"): "It filters or shortens the result, and is no part of the meeting.",
+    (is_repeated, "names"): "It filters or shortens the result, and is no part of the meeting.",
     (is_kept_by_link, "names"): "It says how a result is shown, and not who meets or when.",
     (is_kept_by_link, "pools"): "A URL cannot have pools.",
 }

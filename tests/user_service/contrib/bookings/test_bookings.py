@@ -255,7 +255,7 @@ def accept(client: APIClient, booking_id: str, *emails: str) -> None:
     for email in emails:
         saved = client.generic("PUT", f"/users/{email}/calendars/own", file, content_type="text/calendar")
         assert saved.status_code < 300
-    assert commands.call("read_calendars", "--once").code == 0
+    assert commands.call("run_worker", "--once").code == 0
 
 
 @pytest.mark.long

@@ -110,12 +110,12 @@ def test_curl_command_has_the_body(client: APIClient) -> None:
 
 
 def test_curl_command_sends_a_form_as_json(client: APIClient) -> None:
-    form = {"emails": "ann@example.org\nbob@example.org", "start": "60", "end": "", "encoding": "plain"}
+    form = {"emails": "ann@example.org\nbob@example.org", "start": "60", "end": ""}
     headers = {"Accept": BROWSER, "Origin": "http://testserver"}
 
     words = get_curl_words(client.post("/users/availability/query", form, format="multipart", headers=headers))
 
-    assert json.loads(words[-1]) == {"emails": ["ann@example.org", "bob@example.org"], "start": 60, "encoding": "plain"}
+    assert json.loads(words[-1]) == {"emails": ["ann@example.org", "bob@example.org"], "start": 60}
 
 
 @pytest.mark.parametrize(

@@ -310,10 +310,9 @@ def test_organizer_schedules_and_reschedules(organizer: Client, guest: Client, a
     assert read_form(guest.get(path))["name"] == [""]
 
 
-@pytest.mark.parametrize("cookie", [TIMEZONE_COOKIE, "w2meet_timezone"])
-def test_times_are_converted_to_the_time_zone_of_the_visitor(organizer: Client, guest: Client, cookie: str) -> None:
+def test_times_are_converted_to_the_time_zone_of_the_visitor(organizer: Client, guest: Client) -> None:
     path = create(organizer, timezone="UTC", start="12:00", end="14:00")
-    guest.cookies[cookie] = "Asia/Kathmandu"
+    guest.cookies[TIMEZONE_COOKIE] = "Asia/Kathmandu"
 
     page = guest.get(path).content.decode()
 

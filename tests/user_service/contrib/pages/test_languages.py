@@ -79,7 +79,7 @@ def test_sync_error_is_translated(client: APIClient, ann: dict[str, Any]) -> Non
     """The error is stored in English, for API clients."""
     calendar = f"/users/{ann['email']}/calendars/old"
     client.put(calendar, b"BEGIN:VCALENDAR\nBEGIN:VEVENT", content_type="text/calendar")
-    assert call("read_calendars", "--once").code == 0
+    assert call("run_worker", "--once").code == 0
 
     assert client.get(calendar).json()["reason"] == "BEGIN:'VEVENT' has no END."
     for language, reason in {
