@@ -200,6 +200,28 @@ _RECORD_KEYS = {
 _SYNC_CACHE_KEYS = {"cached_content": "kept", "sync_state_json": "progress"}
 
 
+class AlertState(StrEnum):
+    """How far the email about a failure has got."""
+
+    WATCHING = "watching"  # the failure may still pass by itself
+    DUE = "due"
+    DONE = "done"  # sent, or given up
+
+
+class Alert(NamedTuple):
+    """The email about a failure that only the calendar's user can mend.
+
+    Attributes:
+        state: An AlertState.
+        since: The minute at which that failure began.
+        retry_at: The earliest minute for the next attempt to send it.
+    """
+
+    state: str
+    since: int
+    retry_at: int = 0
+
+
 def compute_sync_window(now: int) -> Interval:
     """Return the interval that a sync at this minute reads. It consists of whole UTC days, so it moves once a day."""
     today = now // DAY_MINUTES * DAY_MINUTES
@@ -262,6 +284,7 @@ class Calendar:
     missing: tuple[MissingCalendar, ...] = ()
     missing_as_of: tuple[int | None, ...] = ()
     failures: int = 0
+    alert: Alert | None = None
     secret: str = ""
     cached_content: bytes = b""
     validators: tuple[str, str] = ("", "")
@@ -362,6 +385,8 @@ class Calendar:
             record["pushed"] = _compute_sync_checksum(record), self.pushed_intervals
         if self.missing_as_of:
             record["missing_as_of"] = self.as_of, self.missing_as_of
+        if self.alert:
+            record["alert"] = list(self.alert)
         record.update(self.unknown_fields)
         return orjson.dumps(record)
 
@@ -385,6 +410,8 @@ class Calendar:
         as_of, missing_as_of = stored.pop("missing_as_of", (None, ()))
         if as_of == values["as_of"]:  # 1.26 keeps the key when it syncs the account
             values["missing_as_of"] = tuple(missing_as_of)
+        if alert := stored.pop("alert", None):
+            values["alert"] = Alert(*alert)
         for attribute, key in _SYNC_CACHE_KEYS.items():
             values[attribute] = base64.b64decode(stored.pop(key, ""))
         values["busy"] = unpack(values["busy"])

@@ -342,6 +342,14 @@ def count_failing_calendars() -> int:
     return sum(run_all([command("SCARD", keys.failing_calendars(tag)) for tag in keys.TAGS]))
 
 
+def iter_failing_calendars() -> Iterator[tuple[User, Calendar]]:
+    """Yield the calendars that have a `sync_error`, without their sync caches. Users are read a bucket at a time."""
+    for members in run_all([command("SMEMBERS", keys.failing_calendars(tag)) for tag in keys.TAGS]):
+        if emails := sorted({member.decode().partition("\n")[0] for member in members}):
+            for _, user, calendars in iter_user_calendars(emails):
+                yield from ((user, calendar) for calendar in calendars.values() if calendar.sync_error)
+
+
 def build_failing_command(email: str, name: str, *, is_failing: bool) -> Command:
     """Return the command that adds a calendar to the index of failing calendars, or removes it."""
     index = keys.failing_calendars(keys.bucket_tag(email))

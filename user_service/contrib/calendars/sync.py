@@ -19,6 +19,7 @@ from django.conf import settings
 from common.clock import current_minute
 from common.domain.intervals import FOREVER, Intervals, clip, merge
 from common.domain.timezones import DAY_MINUTES, RULES_VERSION
+from user_service.contrib.calendars import alerts
 from user_service.contrib.calendars.appointments import Appointment, list_times, pack_with_uids, unpack_with_uids
 from user_service.contrib.calendars.connect.providers import get_oauth_app
 from user_service.contrib.calendars.coverage import compute_coverage
@@ -111,23 +112,23 @@ def _schedule_retry(calendar: Calendar, error: SyncError) -> Calendar:
 
     # In the state OK, `failures` counts incomplete syncs, which must not lengthen the wait after an error.
     failures = 0 if calendar.state == CalendarState.OK else calendar.failures
+    now, expires_at = current_minute(), compute_coverage(calendar).expires_at
+    # The delay with which, even after the jitter, the next attempt comes before the calendar expires.
+    last_chance = (expires_at - EXPIRY_BACKOFF_MINUTES - now) / (1 + JITTER) if expires_at else math.inf
     delay: float
     if isinstance(error, DecryptionError):
         state, delay = CalendarState.REFUSED, DECRYPTION_RETRY_MINUTES
     elif isinstance(error, UserActionRequired):
-        state, delay = CalendarState.REFUSED, DAY_MINUTES
+        state = CalendarState.REFUSED
+        delay = DAY_MINUTES if failures or last_chance < 0 else min(last_chance, DAY_MINUTES)
     else:
         base_delay = 1 if isinstance(error, TransientSyncError) else settings.CALENDAR_SECONDS / 60
-        state, delay = CalendarState.FAILING, min(base_delay * 2**failures, MAX_BACKOFF_MINUTES)
-        if expires_at := compute_coverage(calendar).expires_at:
-            delay = min(delay, max(expires_at - EXPIRY_BACKOFF_MINUTES - current_minute(), EXPIRY_BACKOFF_MINUTES))
-    return replace(
-        calendar,
-        state=state,
-        reason=error.reason,
-        failures=min(failures + 1, MAX_COUNTED_FAILURES),
-        next_sync=current_minute() + _add_jitter(max(delay, error.retry_after / 60)),
-    )
+        state = CalendarState.FAILING
+        delay = min(base_delay * 2**failures, MAX_BACKOFF_MINUTES, max(last_chance, EXPIRY_BACKOFF_MINUTES))
+    failed = replace(calendar, state=state, reason=error.reason, failures=min(failures + 1, MAX_COUNTED_FAILURES))
+    if confirmation_time := alerts.get_confirmation_time(calendar, failed, now):
+        delay = min(delay, confirmation_time - now)
+    return replace(failed, next_sync=now + _add_jitter(max(delay, error.retry_after / 60)))
 
 
 def _add_jitter(minutes: float) -> int:

@@ -10,10 +10,11 @@ from functools import partial
 
 from django.conf import settings
 
+from common.clock import current_minute
 from common.domain.timezones import RULES_VERSION
 from user_service import exceptions
 from user_service.audit import identify_user
-from user_service.contrib.calendars import store, sync
+from user_service.contrib.calendars import alerts, store, sync
 from user_service.contrib.calendars.exceptions import UnknownCalendar
 from user_service.contrib.calendars.models import CalendarKind, is_reservations_calendar
 from user_service.contrib.calendars.services import refresh_calendar
@@ -54,7 +55,8 @@ def sync_calendar(claim: store.Claim) -> None:
     synced = sync.sync(calendar, user)
     logger.info("Synced a calendar of the kind %s: %s", calendar.kind, synced.state)
     with suppress(exceptions.UnknownUser):  # deleted in the meantime
-        store.change_calendar_if_current(claim.email, claim.name, synced.generation, lambda _: synced, claim)
+        edit = partial(alerts.track, synced=synced, now=current_minute())
+        store.change_calendar_if_current(claim.email, claim.name, synced.generation, edit, claim)
         if synced.sync_error and not calendar.sync_error:
             message = "A calendar of the kind %s started failing for %s: %s"
             logger.warning(message, calendar.kind, identify_user(user.id), synced.sync_error)

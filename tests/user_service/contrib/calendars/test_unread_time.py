@@ -402,3 +402,16 @@ def test_sync_of_release_1_26_outdates_what_is_known_of_missing_calendars(client
     store.change_calendar(ANN, "work", lambda _, same: same)
 
     assert not is_blocked(client)
+
+
+def test_password_that_is_rejected_once_by_mistake_is_tried_again_before_the_feed_expires(client, feed):
+    add_feed(client, feed, url=feed.url.replace("//", "//ann:secret@"))
+    feed.behave = respond_with(b"", "401 Unauthorized")
+    assert sync_again(client)["state"] == "refused"
+    feed.behave = HEALTHY_FEED
+
+    with later(hours=23, minutes=30) as clock:
+        sync_due()
+        clock.shift(timedelta(hours=1))
+
+        assert not is_blocked(client)

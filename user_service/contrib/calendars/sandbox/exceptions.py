@@ -3,7 +3,8 @@
 The class of an error decides when the sync is retried. No error disconnects a calendar: only its user can remove it.
 
 Error messages are stored and shown to the calendar's owner, so they must not contain secrets or private addresses. The
-pages translate them by matching their English wording, so rewording one loses its translations.
+pages translate them by matching their English wording, so rewording one loses its translations. `alerts`
+recognizes some by their wording too.
 """
 
 from user_service.contrib.calendars.models import Calendar
