@@ -37,7 +37,7 @@ class QueryCommand(ServiceCommand):
     """A command that prints the result of an availability query."""
 
     def warn_incomplete_calendars(self, common_time: CommonTime) -> None:
-        """Print on standard error whose busy time may be missing. Call it first: a closed pipe ends the command."""
+        """Print on standard error whose calendars are not fully read. Call it first: a closed pipe ends the command."""
         for note in format_calendar_notes(common_time):
             self.warn(note)
 

@@ -8,6 +8,7 @@ from zoneinfo import ZoneInfo
 from django.utils.translation import gettext, gettext_noop
 
 from common.domain import group
+from common.domain.coverage import Gap, GapCause
 from common.domain.group import EmptyReason
 from common.domain.sync_status import ANONYMOUS_PARTICIPANT, GroupSyncStatus
 from common.domain.timezones import format_rfc3339
@@ -31,6 +32,11 @@ _BLOCKER_REASONS = {
     group.WEEK: gettext_noop("usually not free then"),
     group.DATE: gettext_noop("not free on these dates"),
     group.CALENDAR: gettext_noop("busy in their calendar"),
+}
+_GAP_REASONS = {
+    GapCause.UNREAD: gettext_noop("their calendar has not been read"),
+    GapCause.EXPIRED: gettext_noop("their calendar is out of date"),
+    GapCause.BEYOND: gettext_noop("their calendar has not been read that far"),
 }
 
 
@@ -57,6 +63,20 @@ _PARTIAL_NOTE = _CalendarNote(
     gettext_noop("A calendar of %(name)s is only partly synced."),
     gettext_noop("People with a calendar that is only partly synced: %(count)s."),
 )
+_GAP_NOTES = {
+    GapCause.UNREAD: _CalendarNote(
+        gettext_noop("A calendar of %(name)s has not been read, so none of their time is free."),
+        gettext_noop("People who are not free because a calendar has not been read: %(count)s."),
+    ),
+    GapCause.EXPIRED: _CalendarNote(
+        gettext_noop("A calendar of %(name)s is out of date, so none of their time is free."),
+        gettext_noop("People who are not free because a calendar is out of date: %(count)s."),
+    ),
+    GapCause.BEYOND: _CalendarNote(
+        gettext_noop("A calendar of %(name)s has only been read until %(until)s, so no later time is free."),
+        gettext_noop("People who are not free until the end because a calendar has not been read that far: %(count)s."),
+    ),
+}
 
 
 def to_datetime(minute: int, tz: ZoneInfo) -> datetime:
@@ -101,8 +121,17 @@ def format_blockers(common_time: CommonTime, names: Mapping[str, str]) -> list[t
     blockers = []
     for email, name in get_display_names(common_time.attendee_index.to_emails(reason.blockers), names).items():
         blocker_reason = reason.blocker_reasons.get(email)
-        blockers.append((name, gettext(_BLOCKER_REASONS[blocker_reason]) if blocker_reason else ""))
+        blockers.append((name, _format_blocker_reason(blocker_reason, email, common_time) if blocker_reason else ""))
     return blockers
+
+
+def _format_blocker_reason(reason: str, email: str, common_time: CommonTime) -> str:
+    gap = common_time.calendars.gaps.get(email) if common_time.calendars else None
+    if gap is None or reason != group.CALENDAR:
+        return gettext(_BLOCKER_REASONS[reason])
+    if gap.cause == GapCause.BEYOND and gap.start > common_time.query.window.start:
+        return gettext("busy in their calendar, or it has not been read that far")
+    return gettext(_GAP_REASONS[gap.cause])
 
 
 def format_empty_result(common_time: CommonTime, reason: EmptyReason, align: int | None = None) -> list[str]:
@@ -120,23 +149,21 @@ def list_partially_synced(calendars: GroupSyncStatus) -> list[str]:
 
 
 def format_calendar_notes(common_time: CommonTime) -> list[str]:
-    """Return warnings about calendars whose busy time may be missing from the result."""
+    """Return warnings about calendars that block their users, or whose busy time may be missing from the result."""
     calendars = common_time.calendars
     if calendars is None:
         return []
-    stale = calendars.stale
-    if common_time.query.include_names:
-        # Skip attendees whose `as_of` is None: they have no sync time to show, and the unread note covers them.
-        stale = [email for email in stale if calendars.coverage[email][0] is not None]
-    partial = list_partially_synced(calendars)
-    notes = {_STALE_NOTE: stale, _UNREAD_NOTE: calendars.unread, _BEYOND_NOTE: calendars.beyond, _PARTIAL_NOTE: partial}
+    if ANONYMOUS_PARTICIPANT in calendars.partial:
+        return [gettext("Someone’s calendar isn’t fully synced, which can block free times or hide appointments.")]
 
     tz = common_time.query.window.tz
     max_names = MAX_NAMES_IN_NOTES if common_time.query.include_names else 0
     sentences = []
-    for note, emails in notes.items():
+    for note, emails in _group_by_note(calendars, include_names=common_time.query.include_names).items():
         for email, name in list(get_display_names(emails, common_time.names).items())[:max_names]:
             as_of, until = calendars.coverage.get(email, (None, None))
+            if note == _GAP_NOTES[GapCause.BEYOND]:
+                until = calendars.gaps[email].start
             values = {
                 "name": name,
                 "as_of": _format_time(as_of, tz),
@@ -146,6 +173,33 @@ def format_calendar_notes(common_time: CommonTime) -> list[str]:
         if len(emails) > max_names:
             sentences.append(gettext(note.counted) % {"count": len(emails)})
     return sentences
+
+
+def _group_by_note(calendars: GroupSyncStatus, *, include_names: bool) -> dict[_CalendarNote, list[str]]:
+    """Return whom each note is about. Someone who is not free at all needs no other note."""
+    gaps = calendars.gaps
+    notes = {note: [email for email in gaps if gaps[email].cause == cause] for cause, note in _GAP_NOTES.items()}
+    never_free = {email for email, gap in gaps.items() if gap.cause != GapCause.BEYOND}
+    stale = calendars.stale
+    if include_names:
+        # Skip attendees whose `as_of` is None: they have no sync time to show, and the unread note covers them.
+        stale = [email for email in stale if calendars.coverage[email][0] is not None]
+    # A provider can stop publishing before the unread time starts.
+    beyond = [
+        email for email in calendars.beyond if email not in gaps or calendars.coverage[email][1] != gaps[email].start
+    ]
+    others = {
+        _STALE_NOTE: stale,
+        _UNREAD_NOTE: calendars.unread,
+        _BEYOND_NOTE: beyond,
+        _PARTIAL_NOTE: calendars.partial,
+    }
+    return notes | {note: [email for email in emails if email not in never_free] for note, emails in others.items()}
+
+
+def format_gap(name: str, gap: Gap, tz: ZoneInfo) -> str:
+    """Return a sentence that says why an attendee's calendar blocks them."""
+    return gettext(_GAP_NOTES[gap.cause].named) % {"name": name, "until": _format_time(gap.start, tz)}
 
 
 def _format_time(minute: int | None, tz: ZoneInfo) -> str:

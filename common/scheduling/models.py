@@ -141,6 +141,11 @@ class CommonTime:
     preferred: list[Segment] | None = None
     event_hours: Sequence[Interval] | None = None
 
+    @property
+    def has_unread_time(self) -> bool:
+        """Whether an attendee is not free in a part of the window because their calendar has not been read."""
+        return bool(self.calendars and self.calendars.gaps)
+
     def build_quorums(self) -> list[Quorum]:
         """Return the conditions that a set of available attendees must meet."""
         return self.query.build_quorums(self.attendee_index, self.required)

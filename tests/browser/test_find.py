@@ -124,6 +124,5 @@ def test_unsynced_calendar_is_mentioned(find_url: str, system: System, open_page
 
     for page_url in (find_url, f"{system.availability}/heatmap"):
         page = open_page(f"{page_url}?attendees={ANN}&attendees={BOB}&{WEEK}", **PHONE)
-        page.get_by_text("Some calendars may be out of date").tap()
-        expect(page.get_by_text("A calendar of Ann has not been synced yet.")).to_be_visible()
+        expect(page.get_by_text("A calendar of Ann has not been read, so none of their time is free.")).to_be_visible()
         assert_accessible(page)

@@ -47,6 +47,7 @@ def build_page_context(heatmap: Heatmap) -> dict[str, Any]:
         "reason": formatting.format_empty_reason(reason) if reason else "",
         "blockers": formatting.format_blockers(common_time, common_time.names),
         "calendar_notes": formatting.format_calendar_notes(common_time),
+        "has_unread_time": common_time.has_unread_time,
         "tables": [_build_table(week, visible_hours) for week in yield_often(grid.split_into_weeks(days))],
         # The map hides the early and late hours in which nobody is free. 0 means that it hides none on that side.
         "hidden_before": visible_hours.start,

@@ -102,6 +102,7 @@ def build_result_context(form: FindForm, suggestions: Suggestions, visitor: Visi
             for alternative in alternatives
         ],
         "calendar_notes": format_calendar_notes(common_time),
+        "has_unread_time": common_time.has_unread_time,
     }
 
 

@@ -68,11 +68,15 @@ class NotFree(Conflict):
     """
 
     default_code = "not-free"
+    has_unread_time = False  # some participant's calendar has not been read at that time
 
     @property
     def page_message(self) -> str:
         """The message that pages show."""
-        return gettext("%(names)s can’t come then") % {"names": format_truncated_list(self.extra["people"])}
+        values = {"names": format_truncated_list(self.extra["people"])}
+        if self.has_unread_time:
+            return gettext("%(names)s can’t come then (someone’s calendar isn’t fully synced)") % values
+        return gettext("%(names)s can’t come then") % values
 
 
 class OrganizerCannotDecline(Conflict):

@@ -1,10 +1,14 @@
 """Who sees the notice that one of Ann's calendars has failed to sync."""
 
+from ipaddress import ip_network
+
 import pytest
+from cryptography.fernet import Fernet
 
 from tests.support.access import ANN, BOB
-from tests.support.calendar_api import WORK, sync_due
+from tests.support.calendar_api import WORK, calendar, sync_due
 from tests.support.page_polls import open_browser
+from tests.support.unread_time import NOT_FOUND, feed_server, later
 
 NOTICE = f'<a href="/week/{ANN}/calendars">Check your calendars</a>'
 
@@ -34,3 +38,40 @@ def test_visitors_who_may_not_open_her_calendars_see_no_notice(bob, create_token
 
         assert browser.get(f"/week/{ANN}/calendars").status_code != 200
         assert list_pages_with_notice(browser) == []
+
+
+def is_told_that_she_is_not_offered(token):
+    browser = open_browser(token=token)
+    pages = ("/start", f"/week/{ANN}", f"/week/{ANN}/calendars")
+    [is_told] = {"aren’t offered for meetings" in browser.get(path).text for path in pages}
+    return is_told
+
+
+def test_her_pages_say_that_she_is_not_offered_until_the_calendar_is_read(client, ann):
+    assert is_told_that_she_is_not_offered(ann)
+
+    client.generic("PUT", WORK, calendar(), "text/calendar", headers={"Authorization": f"Bearer {ann}"})
+    sync_due()
+
+    assert not is_told_that_she_is_not_offered(ann)
+
+
+@pytest.mark.parametrize(("transparent", "blocks"), [("free", True), ("busy", False)])
+@pytest.mark.parametrize("has_worker", [True, False])
+def test_her_pages_say_so_once_a_feed_has_expired(client, settings, ann, transparent, blocks, has_worker):
+    settings.CALENDAR_KEYS = [Fernet.generate_key().decode()]
+    settings.CALENDAR_PRIVATE_NETWORKS = [ip_network("127.0.0.0/8")]
+    with feed_server() as feed:
+        body = {"kind": "feed", "url": feed.url, "transparent": transparent}
+        client.put(WORK, body, format="json", headers={"Authorization": f"Bearer {ann}"})
+        sync_due()
+        if has_worker:
+            feed.behave = NOT_FOUND
+            with later(hours=1):
+                sync_due()
+                assert not is_told_that_she_is_not_offered(ann)
+                page = open_browser(token=ann).get(f"/week/{ANN}/calendars").text
+                assert ("you will no longer be offered" in page) == blocks
+
+    with later(hours=25):
+        assert is_told_that_she_is_not_offered(ann) == blocks

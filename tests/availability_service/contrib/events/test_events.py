@@ -105,7 +105,7 @@ def test_incomplete_calendar_has_no_owner(client: APIClient, users: Service, eve
 
     unknown = {name: [] for name in ("stale", "unread", "beyond", "not_connected")}
     assert result["calendars"] == {"as_of": None, **unknown, "partial": ["someone"]}
-    assert "A calendar of someone is only partly synced." in page
+    assert "Someone’s calendar isn’t fully synced" in page
 
 
 @pytest.mark.parametrize(

@@ -43,5 +43,5 @@ def test_warning_for_an_event_names_nobody(users):
 
     assert (result.code, result.out) == (0, "")
     assert [line for line in result.err.splitlines() if "calendar" in line] == [
-        "A calendar of someone is only partly synced."
+        "Someone’s calendar isn’t fully synced, which can block free times or hide appointments."
     ]

@@ -1,8 +1,9 @@
 """Bookings and polls take no time that W2Meet has not read of an attendee's calendar."""
 
 import pytest
+import time_machine
 
-from tests.support.calendar_api import WORK, put
+from tests.support.calendar_api import WORK, calendar, put, sync_due
 from tests.support.events import ANN, BEN, MONDAY, hour
 from tests.support.problems import assert_problem
 from tests.support.reference_model import minute
@@ -19,7 +20,8 @@ def test_unread_time_is_booked_only_without_if_free(book, break_calendar):
 
     rejected = book("1", hour(10))
 
-    assert_problem(rejected, 409, "ann@example.org is not free at this time.", code="not-free")
+    detail = f"{ANN} is not free at this time. A calendar of {ANN} has not been read, so none of their time is free."
+    assert_problem(rejected, 409, detail, code="not-free")
     assert rejected.json()["people"] == [ANN]
     assert book("1", hour(10), if_free=False).status_code == 201
 
@@ -54,5 +56,36 @@ def test_poll_is_scheduled_in_unread_time_only_without_her(api_request, create_e
 
     rejected = api_request("PUT", f"{poll.path}/slot", hour(10) | {"if_free": True}, poll.key)
 
-    assert_problem(rejected, 409, "Ann is not free at this time.", code="not-free")
+    detail = "Ann is not free at this time. Someone’s calendar isn’t fully synced."
+    assert_problem(rejected, 409, detail, code="not-free")
     assert api_request("PUT", f"{poll.path}/slot", hour(10) | {"if_free": ["Ben"]}, poll.key).status_code == 200
+
+
+def test_conflict_in_a_poll_does_not_tell_whose_calendar_is_unread(api_request, create_event, join, break_calendar):
+    poll = create_event(**MONDAY)
+    join(poll, "Ann")
+    join(poll, "Ben")
+    api_request("PUT", f"/users/{BEN}/overrides/2030-01-07", {"intervals": []})
+    break_calendar()
+
+    rejected = api_request("PUT", f"{poll.path}/slot", hour(10) | {"if_free": ["Ben"]}, poll.key)
+
+    assert rejected.json()["detail"].startswith("Ben is not free at this time. Someone’s calendar")
+
+
+def test_conflict_says_how_far_a_calendar_has_been_read(client, book):
+    with time_machine.travel("2028-12-01T12:00Z"):
+        put(client, WORK, calendar())
+        sync_due()
+
+        detail = book("1", hour(10)).json()["detail"]
+
+    assert f"A calendar of {ANN} has only been read until Sun 6 Jan 2030, " in detail
+
+
+def test_conflict_does_not_mention_the_calendar_of_an_attendee_who_is_free(client, book):
+    book("1", hour(10), ANN)
+    book("2", hour(10), BEN)
+    put(client, WORK, CUT_OFF)
+
+    assert "calendar" not in book("1", hour(10), ANN, BEN).json()["detail"]

@@ -15,7 +15,7 @@ from user_service.contrib.events.identifiers import normalize_name
 from user_service.contrib.events.models import EventAggregate, Slot, changes
 from user_service.contrib.events.models.changes import Conflicts, Gains, IfBusy, Outcome
 from user_service.contrib.events.services.availability import get_gain_conflicts
-from user_service.contrib.events.services.reasons import explain_conflicts
+from user_service.contrib.events.services.reasons import explain_conflicts, explain_unread_time
 from user_service.contrib.events.services.reservations import hold_reservations, sync_reservations
 
 MAX_ATTEMPTS = 20
@@ -125,12 +125,13 @@ def _get_slots_by_email(aggregate: EventAggregate, gains: Gains) -> dict[str, li
 
 def _build_not_free_error(aggregate: EventAggregate, conflicts: Conflicts, **extra: object) -> NotFree:
     event, names = aggregate.event, list(conflicts)
-    detail = _format_not_free(aggregate, names)
-    if not event.series:
-        return NotFree(detail, people=names, **extra)
-    dates = {slot: day.isoformat() for day, slot in event.meetings_by_date.items()}
-    absences = {name: [dates[slot] for slot in slots] for name, slots in conflicts.items()}
-    return NotFree(detail, people=names, absences=absences, **extra)
+    if event.series:
+        dates = {slot: day.isoformat() for day, slot in event.meetings_by_date.items()}
+        extra["absences"] = {name: [dates[slot] for slot in slots] for name, slots in conflicts.items()}
+    notes = explain_unread_time(aggregate, conflicts)
+    error = NotFree(" ".join([_format_not_free(aggregate, names), *notes]), people=names, **extra)
+    error.has_unread_time = bool(notes)
+    return error
 
 
 def _format_not_free(aggregate: EventAggregate, names: Sequence[str]) -> str:

@@ -2,6 +2,7 @@
 
 from dataclasses import dataclass
 from datetime import datetime
+from typing import NamedTuple
 from urllib.parse import urlencode
 from zoneinfo import ZoneInfo
 
@@ -12,6 +13,7 @@ from common.api.exceptions import ServiceUnavailable
 from common.clock import current_minute
 from common.domain.timezones import to_local
 from user_service.contrib.calendars.connect.services import build_connect_path
+from user_service.contrib.calendars.coverage import compute_coverage
 from user_service.contrib.calendars.crypto import DECRYPTION_FAILED
 from user_service.contrib.calendars.models import (
     OAUTH_KINDS,
@@ -27,6 +29,7 @@ from user_service.contrib.pages.forms.calendars import PasswordForm
 from user_service.contrib.pages.paths import calendars_path
 from user_service.exceptions import UnknownUser
 from user_service.store import users as user_store
+from user_service.store.availability import decode_sync_status
 
 _SOURCE_LABELS = {
     CalendarKind.BUSY: gettext_lazy("Sent by an app"),
@@ -50,13 +53,20 @@ _UPLOAD_STATUS_LABELS = {
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class CalendarRow:
-    """An entry in the list of calendars. A URL is empty if the visitor cannot use it."""
+    """An entry in the list of calendars. A URL is empty if the visitor cannot use it.
+
+    Attributes:
+        is_blocking: Its user is not free now, because it has not been read.
+        blocks_at: When that will be so, if its syncs keep failing.
+    """
 
     calendar: Calendar
     source_label: str
     status_label: str
     is_syncing: bool
     has_error: bool
+    is_blocking: bool
+    blocks_at: datetime | None
     synced_at: datetime | None
     next_sync_at: datetime | None
     is_tentative_free: bool
@@ -82,16 +92,27 @@ class CalendarRow:
         return "synced" if is_up_to_date else ""
 
 
-def get_sync_error_path(email: str) -> str:
-    """Return the path of a user's calendars page if one of their calendars has a `sync_error`, or else "".
+class SyncNotice(NamedTuple):
+    """A notice that links to the calendars page. With `is_blocking`, the user is not free now because of a calendar."""
 
-    The visitor must be allowed to open that page.
+    path: str
+    is_blocking: bool
+
+
+def get_sync_notice(email: str) -> SyncNotice | None:
+    """Return the notice if one of a user's calendars blocks them, or has a `sync_error`.
+
+    The visitor must be allowed to open their calendars page.
     """
+    now = current_minute()
     try:
-        has_error = bool(get_calendars_with_errors(user_store.get(email)))
+        user = user_store.get(email)
+        status = decode_sync_status(user.sync_status, now, now + 1)
+        is_blocking = bool(status and status.gap)
+        is_needed = is_blocking or bool(get_calendars_with_errors(user))
     except (ServiceUnavailable, UnknownUser):  # the page with the notice still has to show the visitor's input
-        return ""
-    return calendars_path(email) if has_error else ""
+        return None
+    return SyncNotice(calendars_path(email), is_blocking) if is_needed else None
 
 
 def build_calendar_row(
@@ -114,12 +135,19 @@ def build_calendar_row(
     next_sync_at = None
     if can_sync and not is_syncing and calendar.next_sync is not None:
         next_sync_at = to_local(calendar.next_sync, tz)
+    now, coverage = current_minute(), compute_coverage(calendar)
+    is_blocking = coverage.find_gap(now, now + 1) is not None
+    blocks_at = None
+    if calendar.sync_error and coverage.expires_at and not is_blocking:
+        blocks_at = to_local(coverage.expires_at, tz)
     return CalendarRow(
         calendar=calendar,
         source_label=f"{_SOURCE_LABELS[calendar.kind]} {calendar.host or calendar.account}".strip(),
         status_label=_get_status_label(calendar, needs_consent=needs_consent, is_owner=is_owner, is_syncing=is_syncing),
         is_syncing=is_syncing,
         has_error=calendar.state in (CalendarState.FAILING, CalendarState.REFUSED),
+        is_blocking=is_blocking,
+        blocks_at=blocks_at,
         synced_at=None if calendar.as_of is None else to_local(calendar.as_of, tz),
         next_sync_at=next_sync_at,
         is_tentative_free=calendar.tentative == TentativePolicy.FREE,
