@@ -286,3 +286,21 @@ def test_invitation_follows_her_new_email(poll, take_emails):
     poll.schedule()
 
     assert list_recipients(take_emails()) == ["dora@example.com"]
+
+
+def test_page_after_unsubscribing_is_in_her_time_zone(poll, take_emails):
+    poll.schedule()
+
+    page = read_text(open_browser().post(get_link(*take_emails())))
+
+    assert all(text in page for text in ("You are unsubscribed", "Tokyo", "18:00"))
+
+
+def test_opt_in_pages_show_her_time_zone_only_behind_the_link_in_the_email(poll, take_emails):
+    poll.schedule(start="2030-01-07T11:00:00Z", end="2030-01-07T12:00:00Z")
+    requested = open_browser(poll.key).post(f"{poll.path}/mail", {"email": DORA})
+    link = re.search(r"/event/\w+/mail\?token=[\w-]+", get_text(*take_emails()))[0]
+
+    pages = [requested, open_browser().get(link), open_browser().post(link)]
+
+    assert ["Tokyo" in read_text(page) for page in pages] == [False, True, True]

@@ -11,6 +11,7 @@ from rest_framework.exceptions import ValidationError
 
 from common.api.emails import parse_email
 from common.api.exceptions import InvalidRequest
+from common.contrib.pages.summary import MeetingSummary
 from common.web.i18n import get_language_tag
 from user_service.contrib.events import store as event_store
 from user_service.contrib.events.exceptions import TooManyParticipants
@@ -18,7 +19,9 @@ from user_service.contrib.events.models import MAX_PARTICIPANTS, EventAggregate
 from user_service.contrib.events.permissions import Credentials, RateLimit
 from user_service.contrib.notifications import tokens
 from user_service.contrib.notifications.services import subscriptions
+from user_service.contrib.notifications.services.recipients import get_account_timezones
 from user_service.contrib.pages import authentication, cookies
+from user_service.contrib.pages.context.summary import build_summary
 from user_service.contrib.pages.paths import event_path
 from user_service.contrib.pages.views.attendance import (
     ATTENDANCE_ACTIONS,
@@ -36,6 +39,11 @@ class SubscriptionView(ConfirmView):
     """Request a subscription, confirm it (`?token=`), or decline the meeting or unsubscribe (`?stop=`)."""
 
     template_name = "user_service/event_message.html"
+    recipient = ""  # the address to which the request's link was sent
+
+    def build_summary(self, aggregate: EventAggregate) -> MeetingSummary:
+        timezone_name = self.recipient and get_account_timezones(aggregate, [self.recipient]).get(self.recipient)
+        return build_summary(aggregate, timezone_name) if timezone_name else super().build_summary(aggregate)
 
     def get(self, request: HttpRequest, event_id: str, **kwargs: Any) -> HttpResponse:
         """Ask for confirmation only, because virus scanners open the links in emails too."""
@@ -43,10 +51,10 @@ class SubscriptionView(ConfirmView):
             email = subscriptions.get_link_recipient(event_id, request.GET["stop"])
             return render_attendance(request, event_id, email, authentication.get_page_caller(request))
         if "token" in request.GET:
-            email = tokens.parse_recipient(event_id, request.GET["token"])
+            self.recipient = tokens.parse_recipient(event_id, request.GET["token"])
             confirmation = Confirmation(
                 action="mail",
-                title=gettext("Send emails to %(email)s?") % {"email": email},
+                title=gettext("Send emails to %(email)s?") % {"email": self.recipient},
                 text=_format_subscription_text(),
                 confirm_label=gettext("Yes, email me"),
                 redirects=False,
@@ -59,14 +67,15 @@ class SubscriptionView(ConfirmView):
             token = request.GET["stop"]
             if any(request.POST.get(action) for action in ATTENDANCE_ACTIONS):
                 return update_attendance(request, event_id, subscriptions.get_link_recipient(event_id, token))
-            email = subscriptions.unsubscribe_by_link(event_id, token)
-            return self._render_message(gettext("You are unsubscribed"), format_unsubscribe_text(email))
+            self.recipient = subscriptions.unsubscribe_by_link(event_id, token)
+            return self._render_message(gettext("You are unsubscribed"), format_unsubscribe_text(self.recipient))
         if "token" in request.GET:
             return self._subscribe(event_id, tokens.parse_opt_in_token(event_id, request.GET["token"]))
         return self._send_opt_in(event_id)
 
     def _subscribe(self, event_id: str, subscription: tokens.Subscription) -> HttpResponse:
         subscriptions.subscribe(event_id, subscription)
+        self.recipient = subscription.email
         response = self._render_message(gettext("We’ll keep you posted"), _format_subscription_text())
         if subscription.participant_key:  # the email may be opened on another device
             cookies.set_key(self.request, response, event_id, subscription.participant_key)
