@@ -20,7 +20,6 @@ from user_service.contrib.events.store.leases import (
 from user_service.contrib.events.store.polls import (
     add_user_poll,
     delete_user_polls,
-    get_created_poll_ids,
     get_user_poll_ids,
 )
 from user_service.contrib.events.store.reads import (
@@ -47,7 +46,6 @@ __all__ = [
     "find_containing",
     "get",
     "get_canceled_meeting",
-    "get_created_poll_ids",
     "get_events",
     "get_many",
     "get_or_none",

@@ -22,8 +22,3 @@ def get_user_poll_ids(user_id: str, limit: int = MAX_USER_POLLS) -> list[str]:
 def delete_user_polls(user_id: str) -> None:
     """Delete the index, but not the polls."""
     write(compare_and_set({}, [command("DEL", keys.user_polls(user_id))]))
-
-
-def get_created_poll_ids(user_id: str) -> list[str]:
-    """Return the polls for the start page."""
-    return get_user_poll_ids(user_id, limit=50)
