@@ -38,6 +38,12 @@ def test_participants_subscribe_to_emails_and_unsubscribe(browser: Browser, tmp_
         page.get_by_role("button", name="Email me").click()
         expect(page.get_by_role("heading", name="Check your inbox")).to_be_visible()
         assert_accessible(page)
+        read_link()  # she deletes this email by mistake, and asks again
+        page.get_by_role("link", name="Continue").click()
+        page.get_by_text("Email me about this poll").click()
+        page.get_by_label("Your email").fill("ann@example.org")
+        page.get_by_role("button", name="Email me").click()
+        expect(page.get_by_role("heading", name="Check your inbox")).to_be_visible()
 
         page.goto(read_link())
         assert_accessible(page)

@@ -20,6 +20,7 @@ from user_service.contrib.events.permissions import Credentials, RateLimit
 from user_service.contrib.notifications import tokens
 from user_service.contrib.notifications.services import subscriptions
 from user_service.contrib.notifications.services.recipients import get_account_timezones
+from user_service.contrib.notifications.store import MAX_OPT_INS_PER_DAY
 from user_service.contrib.pages import authentication, cookies
 from user_service.contrib.pages.context.summary import build_summary
 from user_service.contrib.pages.paths import event_path
@@ -113,11 +114,16 @@ class SubscriptionView(ConfirmView):
             subscriptions.resend_unsubscribe_link(aggregate, email)
             # The message is the same for every address, so that it does not reveal who is invited.
             text = gettext("If %(email)s is invited, we’ll send it the link again. Nobody else gets an email.")
-            return self._render_message(gettext("Invited? Check your inbox"), text % {"email": email})
+            return self._render_inbox_message(gettext("Invited? Check your inbox"), text % {"email": email})
 
         subscriptions.request_subscription(event, subscription)
-        text = gettext("Open the link in our email to %(email)s. Check your spam folder, too: we only ask once a day.")
-        return self._render_message(gettext("Check your inbox"), text % {"email": email})
+        text = gettext("Open the link in our email to %(email)s. Check your spam folder, too.")
+        return self._render_inbox_message(gettext("Check your inbox"), text % {"email": email})
+
+    def _render_inbox_message(self, title: str, text: str) -> HttpResponse:
+        """Always name the limit. Reporting that it is reached would reveal what others have requested."""
+        limit = gettext("An address gets at most %(count)s such emails a day.") % {"count": MAX_OPT_INS_PER_DAY}
+        return self._render_message(title, f"{text} {limit}")
 
     def _render_message(self, title: str, text: str) -> HttpResponse:
         event_id = self.kwargs["event_id"]
