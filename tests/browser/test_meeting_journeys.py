@@ -299,3 +299,22 @@ def test_heat_map_adds_the_visitor_like_best_times(system: System, log_in: LogIn
     for tab in ("Best times", "Heat map"):
         ann.get_by_role("link", name=tab).first.tap()
         expect(ann.locator("[name=min_attendees]")).to_have_value("2")
+
+
+@pytest.mark.extended
+def test_declined_meeting_is_marked_on_the_start_page(system: System, log_in: LogIn) -> None:
+    ann, bob = log_in(ANN), log_in(BOB)
+    ann.goto(f"{system.users}/event/book?attendees={BOB}&start=2030-01-07T09:00Z&end=2030-01-07T10:00Z&title=Review")
+    ann.get_by_role("button", name="Book", exact=True).tap()
+    expect(ann.get_by_text("Booked.")).to_be_visible()
+    bob.goto(ann.url)
+    bob.get_by_role("button", name="Decline").tap()
+    expect(bob.get_by_role("heading", name="Decline this meeting?")).to_be_visible()
+    bob.get_by_role("button", name="Decline").tap()
+    expect(bob.get_by_role("button", name="I can come after all")).to_be_visible()
+
+    for page in (ann, bob):
+        page.goto(f"{system.users}/start")
+
+    expect(bob.get_by_role("link", name="Review")).to_contain_text("Declined")
+    expect(ann.get_by_role("link", name="Review")).not_to_contain_text("Declined")

@@ -116,3 +116,14 @@ def test_invalid_query_returns_400(query: str, bob: str, api_request: APIRequest
 
 def test_unknown_user_returns_404(root: str, api_request: APIRequest) -> None:
     assert_problem(api_request("GET", PATH, root), 404)
+
+
+def test_start_page_marks_a_series_once_all_of_its_dates_are_declined(links: list[str], bob: str) -> None:
+    browser = browse(bob)
+    browser.get(links[0])
+
+    for day in (7, 14, 21, 28):
+        assert "Declined" not in browser.get("/start").text
+        browser.post(f"{links[0]}/absences", {"person": "Bob", "miss": f"2030-01-{day:02}"})
+
+    assert "Declined" in browser.get("/start").text
