@@ -79,7 +79,7 @@ def test_opening_the_link_books_nothing(organizer: Client, attendees: Any, api_r
 
     assert SHOWN in page
     assert "Ann, Ben and Cleo</span>" in page
-    assert "Everyone is invited, and can decline." in page
+    assert "This site sends no email, so tell the others yourself." in page
     assert get_busy_times(api_request, ANN) == []
     assert organizer.get("/event/book")["Location"] == "/start"
 

@@ -21,6 +21,7 @@ from common.web.views import PageView
 from user_service.contrib.events import store as event_store
 from user_service.contrib.events.identifiers import ID_LENGTH
 from user_service.contrib.events.models import CanceledMeeting, Event, EventAggregate
+from user_service.contrib.notifications.services import subscriptions
 from user_service.contrib.pages import upgrades
 from user_service.contrib.pages.authentication import parse_personal_link
 from user_service.contrib.pages.context.summary import build_canceled_summary, build_summary
@@ -64,7 +65,11 @@ class EventPageView(PageView):
         if response.status_code == HTTPStatus.NOT_FOUND and (canceled := _get_canceled(kwargs["event_id"])):
             with activate_language(request):
                 summary = build_canceled_summary(canceled, get_visitor_timezone(request))
-                context = {"summary": summary, "is_series": bool(canceled.repeat)}
+                context = {
+                    "summary": summary,
+                    "is_series": bool(canceled.repeat),
+                    "is_email_enabled": subscriptions.is_available(),
+                }
                 response = render(request, "user_service/event_canceled.html", context, status=HTTPStatus.NOT_FOUND)
         origins = " ".join(get_public_origins(request))
         set_security_headers(response, images=origins, connections=origins)
