@@ -153,7 +153,8 @@ class BrowsableAPIRenderer(renderers.BrowsableAPIRenderer):
 
     def _get_query_context(self, query_class: type[StrictSerializer], data: Any, request: Request) -> dict[str, Any]:
         serializer, query = query_class(), parse_form(request.query_params, query_class)
-        query.texts.pop("cursor", None)  # with other parameters, it would skip the first results
+        if not is_problem_document(data):
+            query.texts.pop("cursor", None)  # with other parameters, it would skip the first results
         is_get = request.method == "GET"
         form = build_submitted_form(serializer, query, get_field_errors(data, query) if is_get else [])
         is_sent = is_get and any(name in serializer.fields for name in query)

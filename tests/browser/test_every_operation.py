@@ -198,6 +198,8 @@ class Walk:
         self.expect(operation, OFFERED, self.status == 200 or self.says_what_is_needed, self.shown["response"])
         if operation.fields:
             texts = self.check_controls(operation, form)
+            if "cursor" in texts and self.status == 200:
+                texts["cursor"] = ""  # the next query starts on its first page
             kept = {control["name"]: control["value"].strip() for control in form.evaluate(READ_CONTROLS)}
             self.expect(operation, FILLABLE, kept == texts, f"{texts} became {kept}")
 
