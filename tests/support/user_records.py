@@ -95,7 +95,7 @@ def store_legacy_user(email: str, record: bytes) -> None:
     schedule_upgrade()
 
 
-SHORT_LIVED_PREFIXES = (b"rate:", b"closed:", b"claims:", b"heartbeat", b"normal-emails")
+SHORT_LIVED_PREFIXES = (b"rate:", b"closed:", b"claims:", b"heartbeat", b"rewrite", b"normal-emails")
 
 
 def dump_transferred_data(client: Any) -> dict[str, Any]:

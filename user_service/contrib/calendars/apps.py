@@ -27,15 +27,18 @@ class CalendarsConfig(AppConfig):
 
         signals.demo_calendar_requested.connect(on_demo_calendar_requested)
         worker.repair_due.connect(on_repair_due)
+        worker.periodic_tasks_due.connect(on_periodic_tasks_due)
 
 
 # The receivers import on first use, so that other management commands do not load the OAuth and iCalendar libraries.
 
 
 def on_user_deleted(*, user: Any, calendars: list[bytes], **kwargs: Any) -> None:
-    """Revoke W2Meet's access to the calendars of a deleted user."""
+    """Revoke W2Meet's access to the calendars of a deleted user, and have the user erased from the disk."""
+    from user_service.contrib.calendars.erasure import request_rewrite  # noqa: PLC0415
     from user_service.contrib.calendars.revocation import revoke_access  # noqa: PLC0415
 
+    request_rewrite()
     revoke_access(user, map(Calendar.decode, calendars))
 
 
@@ -69,3 +72,9 @@ def on_repair_due(*, page: list[Any], **kwargs: Any) -> None:
 
     upgrades.repair_users(page)
     tasks.refresh_outdated_uploads(page)
+
+
+def on_periodic_tasks_due(**kwargs: Any) -> None:
+    from user_service.contrib.calendars.erasure import rewrite_if_due  # noqa: PLC0415
+
+    rewrite_if_due()

@@ -15,6 +15,7 @@ from common.domain.timezones import RULES_VERSION
 from user_service import exceptions
 from user_service.audit import identify_user
 from user_service.contrib.calendars import alerts, store, sync
+from user_service.contrib.calendars.erasure import request_rewrite
 from user_service.contrib.calendars.exceptions import UnknownCalendar
 from user_service.contrib.calendars.models import CalendarKind, is_reservations_calendar
 from user_service.contrib.calendars.services import refresh_calendar
@@ -57,6 +58,8 @@ def sync_calendar(claim: store.Claim) -> None:
     with suppress(exceptions.UnknownUser):  # deleted in the meantime
         edit = partial(alerts.track, synced=synced, now=current_minute())
         store.change_calendar_if_current(claim.email, claim.name, synced.generation, edit, claim)
+        if calendar.kind == CalendarKind.UPLOAD and not calendar.digest:  # only now is the whole file out of the store
+            request_rewrite()
         if synced.sync_error and not calendar.sync_error:
             message = "A calendar of the kind %s started failing for %s: %s"
             logger.warning(message, calendar.kind, identify_user(user.id), synced.sync_error)
