@@ -3,6 +3,7 @@
 import json
 
 import pytest
+from cryptography.fernet import Fernet
 
 from tests.support.commands import call
 from tests.support.events import ANN, BEN, MONDAY, RED, hour
@@ -12,12 +13,15 @@ WEEK_OFF = ("POST", "overrides", {"from": "2030-01-07", "to": "2030-01-13", "int
 NO_MONDAYS = ("PUT", "availability", {"intervals": [{"day": "friday", "start": "09:00", "end": "17:00"}]})
 DENTIST = ("PUT", "calendars/private", {"kind": "busy", "intervals": [{**hour(9), "start": "2030-01-07T09:30:00Z"}]})
 COPY = ("PUT", "calendars/work", {"kind": "busy", "intervals": [hour(9)]})
+UNREAD = ("PUT", "calendars/feed", {"kind": "feed", "url": "https://calendar.invalid/ben.ics"})  # no worker runs
 
 
 @pytest.fixture
-def change_ben(api_request):
+def change_ben(api_request, settings):
+    settings.CALENDAR_KEYS = [Fernet.generate_key().decode()]
+
     def change_ben(method, path, body):
-        assert api_request(method, f"/users/{BEN}/{path}", body).status_code in (200, 201)
+        assert api_request(method, f"/users/{BEN}/{path}", body).status_code in (200, 201, 202)
 
     return change_ben
 
@@ -34,8 +38,8 @@ def test_two_series_are_one_line_for_the_user_who_attends_both(book):
 
     header, row = (line.split("\t") for line in call("list_conflicts").out.splitlines())
 
-    assert header == ["email", "next", "dates", "title", "id or link", "other title", "other id or link", "reason"]
-    assert row == [BEN, "Mon 2030-01-07 10:00-11:00", "2", "Long", "one", "Short", "two", "another meeting"]
+    assert header == ["email", "next", "dates", "title", "id or link", "reason"]
+    assert row == [BEN, "Mon 2030-01-07 10:00-11:00", "2", "Long", "one", "another meeting: Short (two)"]
 
 
 def test_overlaps_that_have_ended_are_omitted(book, time_machine):
@@ -56,13 +60,14 @@ def test_overlaps_that_have_ended_are_omitted(book, time_machine):
         ([NO_MONDAYS], [(BEN, "week", ["07", "14", "21"])]),
         ([DENTIST], [(BEN, "calendar", ["07"])]),
         ([COPY], []),
+        ([UNREAD], []),
         ([COPY, DENTIST], [(BEN, "calendar", ["07"])]),
         (
             [DENTIST, ("PUT", "overrides/2030-01-21", {"intervals": []})],
             [(BEN, "calendar", ["07"]), (BEN, "date", ["21"])],
         ),
     ],
-    ids=["week off", "new week", "appointment", "copy", "copy and appointment", "two reasons"],
+    ids=["week off", "new week", "appointment", "copy", "unread", "copy and appointment", "two reasons"],
 )
 def test_meeting_at_which_a_user_is_no_longer_free_is_listed(book, change_ben, changes, expected):
     book("lesson", hour(9), **WEEKLY)
@@ -79,7 +84,7 @@ def test_all_commands_mark_the_affected_meeting(book, change_ben):
     options = (BEN, "--from", "2030-01-07")
 
     assert call("list_conflicts").out.splitlines()[1:] == [
-        f"{BEN}\tMon 2030-01-14 09:00-10:00\t1\tInterview\tlesson\t-\t-\tan override"
+        f"{BEN}\tMon 2030-01-14 09:00-10:00\t1\tInterview\tlesson\tan override"
     ]
     assert [line.split("\t")[-1] for line in call("show_user", *options).out.splitlines()[-3:]] == [
         "not free because of",

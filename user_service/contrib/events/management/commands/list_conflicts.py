@@ -14,11 +14,11 @@ from user_service.contrib.events.services.conflicts import (
     find_unavailability,
     iter_upcoming_meetings,
 )
-from user_service.management.inspection import EMPTY_CELL, format_interval, serialize_interval
+from user_service.management.inspection import format_interval, serialize_interval
 from user_service.models import User
 from user_service.store import users
 
-COLUMNS = ("email", "next", "dates", "title", "id or link", "other title", "other id or link", "reason")
+COLUMNS = ("email", "next", "dates", "title", "id or link", "reason")
 
 
 class Command(ServiceCommand):
@@ -47,8 +47,8 @@ class Command(ServiceCommand):
                 }
             )
             return
-        rows = [_build_row(pair.user, pair.overlaps, OTHER_MEETING, *pair.events) for pair in overlaps]
-        rows += [_build_row(item.user, item.slots, item.reason, item.event) for item in unavailable]
+        rows = [_build_overlap_row(pair) for pair in overlaps]
+        rows += [_build_row(item.user, item.slots, item.event, REASONS[item.reason]) for item in unavailable]
         self.write_table(COLUMNS, sorted(rows, key=lambda row: row[0]))
 
 
@@ -71,13 +71,17 @@ def _serialize_unavailability(item: Unavailability) -> dict[str, Any]:
     }
 
 
-def _build_row(user: User, slots: list[Slot], reason: str, event: Event, other_event: Event | None = None) -> list[str]:
+def _build_overlap_row(pair: MeetingOverlap) -> list[str]:
+    event, other_event = pair.events
+    title, reference = _describe(other_event)
+    return _build_row(pair.user, pair.overlaps, event, f"{REASONS[OTHER_MEETING]}: {title} ({reference})")
+
+
+def _build_row(user: User, slots: list[Slot], event: Event, reason: str) -> list[str]:
     next_time = format_interval(slots[0], get_timezone(user.timezone))
-    return [user.email, next_time, str(len(slots)), *_describe(event), *_describe(other_event), REASONS[reason]]
+    return [user.email, next_time, str(len(slots)), *_describe(event), reason]
 
 
-def _describe(event: Event | None) -> list[str]:
-    if event is None:
-        return [EMPTY_CELL, EMPTY_CELL]
+def _describe(event: Event) -> tuple[str, str]:
     summary = summarize_event(event)
-    return [summary["title"], summary["url"] or summary["id"]]
+    return summary["title"], summary["url"] or summary["id"]
