@@ -137,12 +137,15 @@ def test_grid_that_is_outdated_after_back_is_covered_and_keeps_its_marks(visitor
 
 @extended
 @also_in_webkit
-def test_edits_survive_back_from_a_confirmation_and_overwrite_no_other_field(visitor, system):
+def test_edits_survive_back_from_a_confirmation_and_from_a_conflict(visitor, system):
     event = untick_wednesday(visitor, system, is_scheduled=True)
     visitor.click(button("Save"))
     visitor.back()
     event.call("PATCH", title="Tea")
 
+    visitor.click(button("Save"))
+    visitor.wait_for(text("“Tea” is saved now"))
+    visitor.fill(field("Title"), "Tea")
     visitor.click(button("Save"))
     visitor.click(button("Save, and keep the time"))
 

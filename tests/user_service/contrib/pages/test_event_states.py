@@ -246,15 +246,40 @@ def test_withdrawal_from_a_scheduled_event_is_shown_to_the_organizer(organizer: 
     assert "Answers are closed. Want to come, too? Tell the organizer." in fetch_page(Client(), path)
 
 
-def test_stale_tab_saves_only_its_own_changes(organizer: Client, guest: Client, api_request: Any) -> None:
+def test_stale_edit_form_is_saved_only_after_it_has_shown_the_newer_values(organizer: Client, api_request: Any) -> None:
     path = create(organizer, title="Lunch")
+    event = path.replace("event", "events")
     old = read_form(organizer.get(f"{path}/change"))
-    organizer.post(f"{path}/change", old | {"title": "Dinner", "start": "08:00", "duration": "30"})
-    assert organizer.post(f"{path}/change", old | {"place": "Room 4"}).status_code == 302
+    news = {"title": "Dinner", "kind": "weekdays", "weekdays": ["monday"], "closes_at": f"{DAY}T13:00", "all_day": "on"}
+    for _ in range(2):  # a form that is sent twice has the stored values
+        assert organizer.post(f"{path}/change", old | news).status_code == 302
 
-    event = api_request("GET", path.replace("event", "events")).json()
-    assert [event[name] for name in ("title", "start", "duration", "place")] == ["Dinner", "08:00", 30, "Room 4"]
+    paged = organizer.get(f"{path}/change", old | {"month": ""})
+    stale = organizer.post(f"{path}/change", read_form(paged) | {"place": "Room 4"})
 
+    assert (stale.status_code, api_request("GET", event).json()["title"]) == (409, "Dinner")
+    assert "Which days: “Days of the week” is saved now, and this form has “Dates”." in stale.text
+    assert organizer.post(f"{path}/change", read_form(stale)).status_code == 302
+    stored = api_request("GET", event).json()
+    assert [stored[name] for name in ("title", "place", "dates", "start")] == ["Lunch", "Room 4", [str(DAY)], "09:00"]
+
+
+def test_rejected_response_unmarks_nothing_that_its_new_grid_lacks(organizer: Client, guest: Client) -> None:
+    path = create(organizer)
+    save(guest, path, "Ben", f"{DAY}.09", f"{DAY}.10")
+    old = read_form(guest.get(path))
+    organizer.post(f"{path}/change", read_form(organizer.get(f"{path}/change")) | {"start": "10:00"})
+
+    rejected = guest.post(path, old | {"name": "Benny"})
+    guest.post(path, read_form(rejected) | {"sure": "renamed"})
+
+    organizer.post(f"{path}/change", read_form(organizer.get(f"{path}/change")) | {"start": "09:00"})
+    form = read_form(guest.get(path))
+    assert (form["name"], form["free"]) == (["Benny"], [f"{DAY}.09", f"{DAY}.10"])
+
+
+def test_stale_tab_saves_only_its_own_changes(organizer: Client, guest: Client) -> None:
+    path = create(organizer)
     save(guest, path, "Ben", f"{DAY}.09", f"{DAY}.10")
     old = read_form(guest.get(path))
     save(guest, path, "Ben", f"{DAY}.10/0/15", f"{DAY}.11")
@@ -439,6 +464,7 @@ def test_form_keeps_other_hours_that_it_does_not_show(organizer: Client, api_req
     form = read_form(organizer.get(f"{path}/change"))
     organizer.post(f"{path}/change", form | {"dates": [*days, str(monday)]})
     assert api_request("GET", event).json()["other_hours"] == hours
+    form = read_form(organizer.get(f"{path}/change"))
     organizer.post(f"{path}/change", form | {"weekend_start": "09:00", "weekend_end": "10:00"})
 
     assert [hours["start"] for hours in api_request("GET", event).json()["other_hours"]] == ["10:00", "09:00", "09:00"]

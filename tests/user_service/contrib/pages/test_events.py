@@ -133,6 +133,7 @@ def test_update_keeps_past_dates(organizer: Client, api_request: Any, time_machi
     time_machine.shift(timedelta(days=30))  # after the last date
     form = read_form(organizer.get(f"{path}/change"))
     assert organizer.post(f"{path}/change", form | {"title": "Dinner"}).status_code == 302
+    form = read_form(organizer.get(f"{path}/change"))
     rejected = organizer.post(f"{path}/change", form | {"start": "12:00", "dates": [], "kind": "weekdays"})
     assert "Choose at least one day." in rejected.text
 

@@ -37,6 +37,7 @@ class ResponseForm(SerializerForm):
     The view reads these other inputs of the page directly:
 
     - `free`: The selected cells.
+    - `shown`: The initially selected cells. Only the differences between the two are saved.
     - `asked`: The hours of the event that the visitor has seen, in the time zone `asked_in`.
     - `sure`: The visitor has confirmed a new name.
     - `claim`: The visitor gives a guest's response to their account.
@@ -51,7 +52,6 @@ class ResponseForm(SerializerForm):
     timezone = forms.CharField(widget=forms.HiddenInput)  # of the grid
     asked_in = forms.CharField(widget=forms.HiddenInput, required=False)  # the event's time zone at page load
     before = forms.CharField(widget=forms.HiddenInput, required=False)  # the initial name
-    shown = forms.CharField(widget=forms.HiddenInput, required=False)  # the initially selected cells
     week = forms.CharField(widget=forms.HiddenInput, required=False)  # a user's email, to respond with their week
     confirmed_week = forms.CharField(widget=forms.HiddenInput, required=False)  # replaces `week` after a confirmation
     form_id = forms.CharField(widget=forms.HiddenInput, required=False)  # random, if the organizer adds a participant
