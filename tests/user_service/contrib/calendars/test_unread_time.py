@@ -330,10 +330,11 @@ def test_healthy_calendars_block_nobody_for_three_days_or_after_a_weekend(client
     put(client, f"{CALENDARS}/feed", {"kind": "feed", "url": feed.url})
     put(client, f"{CALENDARS}/caldav", build_account(radicale))
     put(client, f"{CALENDARS}/upload", calendar(event(0, 1)))
-    put(client, f"{CALENDARS}/busy", {"kind": "busy", "intervals": [interval(0, 1)]})
+    put(client, f"{CALENDARS}/pushed", {"kind": "busy", "intervals": [interval(0, 1)]})
     for kind in ("google", "microsoft"):
         give_consent(put(client, f"{CALENDARS}/{kind}", {"kind": kind}).json())
     sync_due()
+    assert [each["state"] for each in client.get(CALENDARS).json()["calendars"]] == ["ok"] * 6
 
     with later(seconds=0) as clock:
         for _ in range(7):

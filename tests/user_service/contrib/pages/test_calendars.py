@@ -99,9 +99,11 @@ def test_feed_is_added_and_synced_without_showing_its_url(visitor: Client, clien
         added = add_feed(visitor, feed, is_free="on")
 
         assert (added.status_code, added["Location"]) == (HTTPStatus.FOUND, f"{PAGE}#saved")
-        assert get_row_texts(visitor.get(PAGE)) == [
-            f"Work Link to {HOST} Syncing. This takes a few seconds. Check again You’re free during tentative events."
-        ]
+        [row] = get_row_texts(visitor.get(PAGE))
+        assert row == (
+            f"Work Link to {HOST} Syncing. This takes a few seconds. Check again "
+            "Until it has been read, you aren’t offered for meetings. You’re free during tentative events."
+        )
         sync_due()
 
     stored_calendar = fetch_calendar(client)
@@ -238,11 +240,11 @@ def list_pages_with_notice(visitor: Client) -> list[str]:
     return [path for path in ("/start", "/week/ann@example.org", "/event/new") if link in visitor.get(path).text]
 
 
-def test_notice_is_shown_only_while_a_sync_has_failed(visitor: Client) -> None:
+def test_notice_is_shown_only_while_a_calendar_is_unread_or_has_failed(visitor: Client) -> None:
     visitor.get("/week", {"email": "ann@example.org"})  # the browser remembers her
     with StubServer() as feed:
         add_feed(visitor, feed)
-        assert list_pages_with_notice(visitor) == []
+        assert list_pages_with_notice(visitor) == ["/start", "/week/ann@example.org"]
 
         for status, pages in (
             ("200 OK", []),
