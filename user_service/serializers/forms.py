@@ -62,7 +62,7 @@ def _format_day(intervals: Iterable[Mapping[str, str]]) -> str:
     return ", ".join(f"{interval['start']}-{interval['end']}" for interval in intervals)
 
 
-def _format_week(intervals: Intervals) -> str:
+def format_week(intervals: Intervals) -> str:
     """Return one line for each range of consecutive days with the same times."""
     times_by_day = {day: _format_day(interval for interval in intervals if interval["day"] == day) for day in DAYS}
     lines = []
@@ -74,9 +74,9 @@ def _format_week(intervals: Intervals) -> str:
     return "\n".join(lines)
 
 
-WEEK_TEXT = TextFormat("Availability", _WEEK_HELP, _parse_week, _format_week, other_fields=("grid",))
+WEEK_TEXT = TextFormat("Availability", _WEEK_HELP, _parse_week, format_week, other_fields=("grid",))
 AVAILABILITY_TEXT = TextFormat(
-    "Availability", _WEEK_HELP, _parse_availability, lambda availability: _format_week(availability["intervals"])
+    "Availability", _WEEK_HELP, _parse_availability, lambda availability: format_week(availability["intervals"])
 )
 DAY_TEXT = TextFormat(
     "Hours",

@@ -11,12 +11,20 @@ The grammar is closed: every further spelling would make these rules harder to c
 text is read.
 """
 
-from user_service.timeparse.daygroups import Group, build_groups
+from user_service.timeparse.daygroups import Group, build_groups, validate_is_week
 from user_service.timeparse.intervals import build_intervals
 from user_service.timeparse.parts import parse_entries, parse_parts
 from user_service.timeparse.ranges import MIDNIGHT, AmbiguousRangeError, build_syntax_error, normalize_time
 
-__all__ = ["MIDNIGHT", "AmbiguousRangeError", "normalize_time", "parse_days", "parse_ranges", "parse_times"]
+__all__ = [
+    "MIDNIGHT",
+    "AmbiguousRangeError",
+    "normalize_time",
+    "parse_days",
+    "parse_partial_week",
+    "parse_ranges",
+    "parse_times",
+]
 
 _NO_DAY = ""  # the `day` of a range in a text without days
 
@@ -29,7 +37,18 @@ def parse_ranges(text: str) -> list[dict[str, str]]:
     Raises:
         ValueError: With a message for the user.
     """
-    return build_intervals(build_groups(parse_entries(text)))
+    groups = build_groups(parse_entries(text))
+    validate_is_week(groups)
+    return build_intervals(groups)
+
+
+def parse_partial_week(text: str) -> tuple[list[dict[str, str]], list[str]]:
+    """Like `parse_ranges`, for a text that others may complete. Also return the days that it says are off."""
+    groups = build_groups(parse_entries(text))
+    intervals = build_intervals(groups)
+    named_days = dict.fromkeys(day for group in groups for day in group.days)
+    working_days = {interval["day"] for interval in intervals}
+    return intervals, [day for day in named_days if day not in working_days]
 
 
 def parse_days(text: str) -> list[str]:

@@ -27,10 +27,14 @@ def build_groups(entries: Sequence[Entry]) -> list[Group]:
             groups.append(Group(", ".join(part.text for part in entry), days, ranges))
         else:
             groups.extend(Group(part.text, part.days, []) for part in day_parts)
+    return groups
+
+
+def validate_is_week(groups: Sequence[Group]) -> None:
+    """Reject a remark such as "Fridays off", which says nothing about the other days."""
     named_days = {day for group in groups for day in group.days}
     if groups and len(named_days) < len(DAYS) and not any(group.ranges for group in groups):
         raise ValueError("The text has only days off. Add the days and times at which the user is available.")
-    return groups
 
 
 def _validate_list(entry: Entry, day_parts: Sequence[Part], *, starts_with_list: bool) -> None:

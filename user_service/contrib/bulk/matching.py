@@ -1,14 +1,15 @@
-"""Decide which user each row of a member list or an address book describes."""
+"""Decide which user each row of a table or an address book describes, and combine the rows of each user."""
 
 import re
 from collections.abc import Iterator
-from dataclasses import replace
-from itertools import islice
-from typing import NamedTuple
+from dataclasses import dataclass
+from itertools import chain, islice
+from typing import Any
 
 from rest_framework.exceptions import ParseError
 
-from user_service.contrib.bulk.models import ImportRow
+from user_service.contrib.bulk.hours import add_hours, to_bitmask
+from user_service.contrib.bulk.models import Hours, ImportRow
 from user_service.contrib.bulk.readers.rows import build_error_row
 from user_service.contrib.bulk.services import BATCH_SIZE
 from user_service.models import decode_user
@@ -17,31 +18,120 @@ from user_service.store import users
 _WORD = re.compile(r"\w+")
 
 
-class _FirstUse(NamedTuple):
-    """The first row with a given email, and the `_build_name_key` of the earliest name given for that email."""
+@dataclass(slots=True)
+class _Person:
+    """What the rows with one email say. This is compact, because a file can have a million people.
+
+    Attributes:
+        line: That of the first row.
+        other_fields: Alternating names and values.
+    """
 
     line: int
-    name_key: str
+    name: str = ""
+    timezone: str = ""
+    hours: Hours = ()
+    needs_timezone: bool = False
+    other_fields: tuple[Any, ...] = ()
 
-    def is_other_person(self, name_key: str) -> bool:
-        return bool(name_key and self.name_key) and name_key != self.name_key
+    def is_other_person(self, name: str) -> bool:
+        return bool(name and self.name) and name != self.name and _build_name_key(name) != _build_name_key(self.name)
+
+    def add(self, row: ImportRow) -> None:
+        """Raise ValueError if the row contradicts earlier ones."""
+        fields = dict(row.values)
+        del fields["email"]
+        name, timezone = fields.pop("name", ""), fields.pop("timezone", "")
+        if row.is_correction or not self.hours:
+            self.hours = row.hours or self.hours
+        else:
+            self.hours = add_hours(self.hours, row.hours)
+        if timezone and self.timezone and timezone != self.timezone and not row.is_correction:
+            raise ValueError(f"{timezone} contradicts {self.timezone}")
+        self.name = name or self.name
+        self.timezone = timezone or self.timezone
+        self.needs_timezone |= row.needs_timezone
+        if fields:
+            self.other_fields = tuple(chain.from_iterable((self._get_other_fields() | fields).items()))
+
+    def build_row(self, email: str) -> ImportRow:
+        fields = {"email": email, "name": self.name, "timezone": self.timezone}
+        values = {name: value for name, value in fields.items() if value} | self._get_other_fields()
+        warnings = []
+        if (week := to_bitmask(self.hours)) is not None:
+            values["week"] = week
+        elif self.hours:
+            warnings.append("The availability is not imported. It has only days off.")
+        return ImportRow(self.line, values, warnings=warnings, needs_timezone=self.needs_timezone)
+
+    def _get_other_fields(self) -> dict[str, Any]:
+        return dict(zip(self.other_fields[::2], self.other_fields[1::2], strict=True))
 
 
-def match_users(rows: Iterator[ImportRow]) -> Iterator[ImportRow]:
-    """Give each row the email of its user.
+class People:
+    """The users of a file. All rows are collected first, because the last one may add to the week of the first."""
 
-    Of several addresses, a row gets the first that already is a user, unless that user is another person in the file:
-    a couple may share a home address. A row that repeats an earlier email under another name is rejected.
-    """
-    first_uses: dict[str, _FirstUse] = {}
-    while batch := list(islice(rows, BATCH_SIZE)):
-        offered_by = {(email, _build_row_key(row)) for row in batch if row.values for email in row.emails}
-        stored_keys = _get_stored_name_keys([email for row in batch if row.other_emails for email in row.emails])
-        for row in batch:
-            if row.values:
-                yield _claim_email(_prefer_known_email(row, first_uses, stored_keys, offered_by), first_uses)
+    def __init__(self) -> None:
+        self._by_email: dict[str, _Person] = {}
+        self._bad_lines: dict[str, int] = {}  # by email, for people whose week would be incomplete
+
+    def __len__(self) -> int:
+        return len(self._by_email)
+
+    def __iter__(self) -> Iterator[ImportRow]:
+        """Yield one row for each user, in the order of their first rows."""
+        for email, person in self._by_email.items():
+            if line := self._bad_lines.get(email):
+                yield build_error_row(person.line, ParseError(f"{email} is not imported, because line {line} is bad."))
             else:
+                yield person.build_row(email)
+
+    def collect(self, rows: Iterator[ImportRow]) -> Iterator[ImportRow]:
+        """Take in the valid rows. Yield the others, and the errors and warnings of the valid ones.
+
+        Of several addresses, a row gets the first that already is a user, unless that user is another person in the
+        file: a couple may share a home address. A row that repeats an earlier email under another name is rejected.
+        """
+        while batch := list(islice(rows, BATCH_SIZE)):
+            stored_keys = _get_stored_name_keys([email for row in batch if row.other_emails for email in row.emails])
+            offered_by = _list_offers(batch) if stored_keys else set()
+            for row in batch:
+                if row.values:
+                    yield from self._add(self._select_email(row, stored_keys, offered_by), row)
+                    continue
+                self._bad_lines.update(dict.fromkeys(row.incomplete_emails, row.line))
                 yield row
+
+    def _select_email(self, row: ImportRow, stored_keys: dict[str, str], offered_by: set[tuple[str, str]]) -> str:
+        if not row.other_emails:
+            return row.email
+        name = row.values.get("name", "")
+        for email in row.emails:
+            if email in self._by_email:
+                is_own = not self._by_email[email].is_other_person(name)
+            elif email in stored_keys:
+                is_own = stored_keys[email] == _build_name_key(name) or (email, stored_keys[email]) not in offered_by
+            else:
+                is_own = False
+            if is_own:
+                return email
+        return row.email
+
+    def _add(self, email: str, row: ImportRow) -> Iterator[ImportRow]:
+        person = self._by_email.setdefault(email, _Person(row.line))
+        if person.is_other_person(row.values.get("name", "")):
+            message = f"line {person.line} has the same email, but another name. Each user needs an email of their own."
+            yield build_error_row(row.line, ParseError(message))
+            return
+        try:
+            person.add(row)
+        except ValueError as exc:
+            self._bad_lines[email] = row.line
+            yield build_error_row(row.line, ParseError(f"{exc} in an earlier row of {email}. Keep one of them."))
+        if row.is_correction and row.hours:
+            self._bad_lines.pop(email, None)
+        if row.warnings:
+            yield ImportRow(row.line, warnings=row.warnings)
 
 
 def _get_stored_name_keys(emails: list[str]) -> dict[str, str]:
@@ -49,39 +139,9 @@ def _get_stored_name_keys(emails: list[str]) -> dict[str, str]:
     return {email: _build_name_key(decode_user(email, record).name) for email, record in records if record}
 
 
-def _prefer_known_email(
-    row: ImportRow, first_uses: dict[str, _FirstUse], stored_keys: dict[str, str], offered_by: set[tuple[str, str]]
-) -> ImportRow:
-    """`offered_by` has each address of the surrounding rows, with the name key of its row."""
-    if not row.other_emails:
-        return row
-    name_key = _build_row_key(row)
-    for email in row.emails:
-        if email in first_uses:
-            is_own = not first_uses[email].is_other_person(name_key)
-        elif email in stored_keys:
-            is_own = stored_keys[email] == name_key or (email, stored_keys[email]) not in offered_by
-        else:
-            is_own = False
-        if is_own:
-            return replace(row, values={**row.values, "email": email})
-    return row
-
-
-def _claim_email(row: ImportRow, first_uses: dict[str, _FirstUse]) -> ImportRow:
-    """Record the row in `first_uses`. Return it, or an error if another person has its email."""
-    name_key = _build_row_key(row)
-    first_use = first_uses.setdefault(row.email, _FirstUse(row.line, name_key))
-    if first_use.is_other_person(name_key):
-        message = f"line {first_use.line} has the same email, but another name. Each user needs an email of their own."
-        return build_error_row(row.line, ParseError(message))
-    if not first_use.name_key:
-        first_uses[row.email] = _FirstUse(first_use.line, name_key)
-    return row
-
-
-def _build_row_key(row: ImportRow) -> str:
-    return _build_name_key(row.values.get("name", ""))
+def _list_offers(rows: list[ImportRow]) -> set[tuple[str, str]]:
+    """Return each address of the rows, with the name key of its row."""
+    return {(email, _build_name_key(row.values.get("name", ""))) for row in rows if row.values for email in row.emails}
 
 
 def _build_name_key(name: str) -> str:

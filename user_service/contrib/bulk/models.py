@@ -3,13 +3,34 @@
 from collections import Counter
 from collections.abc import Iterator
 from dataclasses import dataclass, field
-from typing import Any
+from typing import Any, NamedTuple
 
+from common.domain import week
 from user_service.contrib.calendars.models import PushedCalendar
 from user_service.models import User
 
 # A user's calendars by name. None stands for a synced or uploaded calendar, whose content an import cannot compare.
 CalendarsByName = dict[str, PushedCalendar | None]
+
+
+class Shift(NamedTuple):
+    """An interval of a weekday in quarters, as in `week.DayInterval`. A day off lasts all day, and `is_off`."""
+
+    day: int
+    start: int
+    end: int
+    is_off: bool = False
+
+    def contradicts(self, other: "Shift") -> bool:
+        return self != other and self.day == other.day and self.start < other.end and other.start < self.end
+
+    def __str__(self) -> str:
+        times = "off" if self.is_off else f"{week.format_time(self.start)}-{week.format_time(self.end)}"
+        return f"{week.DAYS[self.day][:3].title()} {times}"
+
+
+# Unlike a bitmask, this tells a day off from a day that other rows may fill, and a repeated shift from an overlap.
+Hours = tuple[Shift, ...]
 
 
 @dataclass(frozen=True, slots=True)
@@ -20,7 +41,7 @@ class ColumnSelection:
     ignored: list[str]
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(slots=True)
 class ImportRow:
     """One user in a file: either the validated `values` or the validation `errors`.
 
@@ -31,6 +52,10 @@ class ImportRow:
         other_emails: Further addresses of the same person, best first.
         warnings: Messages that do not count as errors.
         columns: Only for a CSV header: how the rows below it are read.
+        hours: The week in a row of a table, or a part of it. `values` has a week once the rows are combined.
+        is_correction: Whether the row replaces what earlier rows of the person say, as a response to a form does.
+        needs_timezone: Whether its table has a column of time zones, so that an empty cell does not mean UTC.
+        incomplete_emails: Only for a bad row: the people whose week would lack its hours.
     """
 
     line: int
@@ -39,6 +64,10 @@ class ImportRow:
     other_emails: list[str] = field(default_factory=list)
     warnings: list[str] = field(default_factory=list)
     columns: ColumnSelection | None = None
+    hours: Hours = ()
+    is_correction: bool = False
+    needs_timezone: bool = False
+    incomplete_emails: tuple[str, ...] = ()
 
     @property
     def email(self) -> str:
@@ -47,6 +76,10 @@ class ImportRow:
     @property
     def emails(self) -> list[str]:
         return [self.email, *self.other_emails]
+
+    @property
+    def has_hours_without_timezone(self) -> bool:
+        return bool(self.values.get("week")) and "timezone" not in self.values
 
     @property
     def calendars(self) -> dict[str, PushedCalendar]:
@@ -58,24 +91,27 @@ class ImportFile:
     """A file that is being imported. `rows` reads it lazily.
 
     JSON `is_exact`: it names each field and each user's email, so nothing is detected, and a later row may update the
-    user of an earlier one.
+    user of an earlier one. A workbook has the name of its `sheet`.
     """
 
     rows: Iterator[ImportRow]
     is_exact: bool = False
+    sheet: str = ""
 
 
 @dataclass(frozen=True, slots=True)
 class ColumnChoices:
-    """The CSV columns that the user has chosen, each by its header or its number. What is empty is detected."""
+    """The columns that the user has chosen, each by its header or its number. What is empty is detected."""
 
     email: str = ""
     names: tuple[str, ...] = ()
+    timezone: str = ""
+    availability: str = ""
 
 
 @dataclass(frozen=True, slots=True)
-class Rename:
-    """An existing user whose name an import changes."""
+class Change:
+    """A field of an existing user that an import changes, with both values as text."""
 
     email: str
     old: str
@@ -91,6 +127,8 @@ class ImportResult:
         too_many_calendars: The rows that were not imported because they exceed a user's limit of calendars.
         changed_fields: For each field, the number of existing users in which it changed.
         renames: The existing users whose name changed.
+        week_changes: The first of the existing users whose week changed.
+        created_in_utc: The number of new users with hours whose time zone is UTC only for lack of another.
         has_unknown_sharing_emails: Whether a sharing list has an email that had no user before this batch.
         removed_overrides: The number of stored overrides that were removed because a row's `overrides` omits them.
     """
@@ -98,7 +136,9 @@ class ImportResult:
     outcomes: dict[str, str] = field(default_factory=dict)
     too_many_calendars: list[ImportRow] = field(default_factory=list)
     changed_fields: Counter[str] = field(default_factory=Counter)
-    renames: list[Rename] = field(default_factory=list)
+    renames: list[Change] = field(default_factory=list)
+    week_changes: list[Change] = field(default_factory=list)
+    created_in_utc: int = 0
     has_unknown_sharing_emails: bool = False
     removed_overrides: int = 0
 

@@ -1,13 +1,11 @@
-"""Warn if a row replaces the hours that an earlier row has given for the same user."""
+"""Warn if a JSON object replaces the hours that an earlier one has given for the same user."""
 
 import struct
 from collections.abc import Iterator
 
 from user_service.contrib.bulk.models import ImportRow
-from user_service.contrib.bulk.readers.csv import INTERVALS_EXAMPLE
 
-_JSON_REMEDY = "To keep both, write all of the user's hours in one object."
-_CSV_REMEDY = f'To keep both, write the whole week in one cell, such as "{INTERVALS_EXAMPLE}".'
+_REMEDY = "To keep both, write all of the user's hours in one object."
 _BUCKET_COUNT = 4096
 _HASH = struct.Struct("q")
 _ENTRY = struct.Struct("qqq")  # the hash of a key, the hash of its value, and the line
@@ -33,14 +31,13 @@ class _LatestValues:
         return None if previous_hash == hash(value) else previous_line
 
 
-def warn_of_replacements(rows: Iterator[ImportRow], *, is_json: bool) -> Iterator[ImportRow]:
-    """Pass on all rows. They are not merged, because a later response to a form corrects the earlier one."""
+def warn_of_replacements(rows: Iterator[ImportRow]) -> Iterator[ImportRow]:
+    """Pass on all rows. They are not merged, because each object is an update, as a request to the API is."""
     latest = _LatestValues()
-    remedy = _JSON_REMEDY if is_json else _CSV_REMEDY
     for row in rows:
         for label, hours in _iter_hours(row):
             if line := latest.replace(f"{row.email} {label}", repr(hours), row.line):
-                row.warnings.append(f"This replaces {label} that line {line} gives for {row.email}. {remedy}")
+                row.warnings.append(f"This replaces {label} that line {line} gives for {row.email}. {_REMEDY}")
         yield row
 
 

@@ -5,7 +5,9 @@ from dataclasses import replace
 from datetime import datetime
 from typing import Any
 
-from user_service.contrib.bulk.models import CalendarsByName, DryRunState, ImportResult, ImportRow, Rename, UserExport
+from common.domain.timezones import DEFAULT_TIMEZONE
+from user_service.contrib.bulk.hours import format_bitmask
+from user_service.contrib.bulk.models import CalendarsByName, Change, DryRunState, ImportResult, ImportRow, UserExport
 from user_service.contrib.calendars import services as calendar_services
 from user_service.contrib.calendars import store as calendar_store
 from user_service.contrib.calendars.models import RESERVATIONS_CALENDAR, Calendar, CalendarKind, PushedCalendar
@@ -15,6 +17,7 @@ from user_service.services.sharing import build_sharing, hide_deleted_users
 from user_service.store import users
 
 BATCH_SIZE = 1000  # users per round trip to Redis
+CHANGES_SHOWN = 20  # of names, and of weeks
 _INTERVALS_PER_USER = 100  # storing this many busy intervals takes as long as storing a user
 _TIMESTAMPS = ("created_at", "updated_at")  # the report names every other field that the serializer accepts
 
@@ -53,11 +56,21 @@ def iter_batches(rows: Iterable[ImportRow]) -> Iterator[list[ImportRow]]:
     yield list(batch.values())
 
 
-def import_batch(rows: Sequence[ImportRow], *, now: datetime, dry_run_state: DryRunState | None = None) -> ImportResult:
+def find_new_users_without_timezone(rows: Sequence[ImportRow]) -> set[str]:
+    """Return the emails of rows that would create a user with hours, although their time zone cell is empty."""
+    emails = [row.email for row in rows if row.needs_timezone and row.has_hours_without_timezone]
+    records = users.get_records(emails) if emails else []
+    return {email for email, record in zip(emails, records, strict=True) if record is None}
+
+
+def import_batch(
+    rows: Sequence[ImportRow], *, now: datetime, timezone: str = "", dry_run_state: DryRunState | None = None
+) -> ImportResult:
     """Create or update the user of each row. The rows must be valid and have distinct emails.
 
     Each user is written atomically, followed by each of their calendars that has changed. A row that exceeds the limit
     of calendars writes nothing. With `dry_run_state`, the changes are recorded there instead of in Redis.
+    `timezone` is for new users whose row has none.
     """
     result = ImportResult()
     old_calendars = _get_calendars([row.email for row in rows if row.calendars], dry_run_state)
@@ -67,7 +80,7 @@ def import_batch(rows: Sequence[ImportRow], *, now: datetime, dry_run_state: Dry
         if row.calendars and calendar_store.exceeds_calendar_limit({*existing, *row.calendars}, existing):
             result.too_many_calendars.append(row)
         else:
-            upserts[row.email] = _UserUpsert(row, now)
+            upserts[row.email] = _UserUpsert(row, now, timezone or DEFAULT_TIMEZONE)
 
     if dry_run_state:
         result.outcomes.update(users.preview_upsert(upserts, dry_run_state.users))
@@ -77,7 +90,11 @@ def import_batch(rows: Sequence[ImportRow], *, now: datetime, dry_run_state: Dry
     for email, upsert in upserts.items():
         result.changed_fields.update(upsert.changed_fields)
         if "name" in upsert.changed_fields:
-            result.renames.append(Rename(email, upsert.old_name, upsert.fields["name"]))
+            result.renames.append(Change(email, upsert.old_name, upsert.fields["name"]))
+        if "week" in upsert.changed_fields and len(result.week_changes) < CHANGES_SHOWN:
+            result.week_changes.append(Change(email, *map(format_bitmask, (upsert.old_week, upsert.fields["week"]))))
+        if not timezone and result.outcomes[email] == "created":
+            result.created_in_utc += upsert.row.has_hours_without_timezone
         if sharing := upsert.fields.get("sharing"):
             result.has_unknown_sharing_emails |= len(sharing.user_ids) < len(sharing.emails)
         result.removed_overrides += upsert.removed_overrides
@@ -91,11 +108,13 @@ def import_batch(rows: Sequence[ImportRow], *, now: datetime, dry_run_state: Dry
 class _UserUpsert:
     """A callback for `users.upsert_many` that applies a row, and records which fields of an existing user change."""
 
-    def __init__(self, row: ImportRow, now: datetime) -> None:
+    def __init__(self, row: ImportRow, now: datetime, default_timezone: str) -> None:
         self.row = row
         self.now = now
+        self.default_timezone = default_timezone
         self.changed_fields: list[str] = []
         self.old_name = ""
+        self.old_week = 0
         self.removed_overrides = 0
         self.fields: dict[str, Any] = {name: value for name, value in row.values.items() if name != "calendars"}
         if sharing := self.fields.get("sharing"):
@@ -106,7 +125,7 @@ class _UserUpsert:
             # After a concurrent change, this is called again. Discard what an earlier call has recorded.
             self.changed_fields, self.removed_overrides = [], 0
             return self._build_new_user()
-        self.old_name = old_user.name
+        self.old_name, self.old_week = old_user.name, old_user.week
         new_user = apply_changes(old_user, self.now, **self.fields)
         changed = [name for name in self.fields if getattr(old_user, name) != getattr(new_user, name)]
         self.changed_fields = [name for name in changed if name not in _TIMESTAMPS]
@@ -116,6 +135,7 @@ class _UserUpsert:
     def _build_new_user(self) -> User:
         fields = dict(self.fields)
         fields.setdefault("name", self.row.email.partition("@")[0])
+        fields.setdefault("timezone", self.default_timezone)
         fields.setdefault("created_at", self.now)
         fields.setdefault("updated_at", fields["created_at"])
         return User(id=generate_user_id(), has_week="week" in fields, **fields)

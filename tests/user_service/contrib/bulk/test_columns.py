@@ -213,11 +213,13 @@ def test_address_need_not_resemble_the_name(header, row):
         "Volunteer name,Email",
     ],
 )
-def test_only_name_and_email_are_imported_with_a_warning_if_a_header_is_unknown(header, email):
-    warning, ann = read(f"{header},Osasto\nAnn Albers,{email},Human Resources\n")
+def test_only_name_and_email_need_an_option_if_a_header_is_unknown(header, email):
+    file, email_header = f"{header},Osasto\nAnn Albers,{email},Human Resources\n", header.split(",")[1]
 
-    assert ann.values == ANN | {"email": email}
-    assert f"{header.split(',')[1]!r} may be someone else's" in warning.warnings[0]
+    with pytest.raises(FileFormatError, match=f"{email_header!r} may be someone else's"):
+        read(file)
+
+    assert read_users(file, email=email_header) == [ANN | {"email": email}]
 
 
 @pytest.mark.parametrize(
@@ -337,7 +339,7 @@ def test_columns_can_be_chosen_by_header_or_number(choices):
         (fill("Name,Email", "{name},{email}"), "Mail 2", "There is no column 'Mail 2'."),
         (fill("Name,Email", "{name},{email}"), "3", "There is no column '3'."),
         (fill("Name,Email,Email", "{name},{email},"), "Email", "Several columns have the header"),
-        ('{"email": "ann@example.org", "name": "Ann"}', "email", "Only CSV files have columns."),
+        ('{"email": "ann@example.org", "name": "Ann"}', "email", "Only CSV files and workbooks have columns."),
     ],
 )
 def test_invalid_choice_of_a_column_is_rejected(file, column, message):
@@ -372,12 +374,8 @@ def test_weekly_availability_is_imported_unless_it_is_ambiguous(header):
 
     ann, bob = read(file)
 
-    assert ann.values["week"] == 0b1111 << (7 * 96 - 4)
-    if header == "Intervals":
-        assert bob.errors[0]["message"].startswith("'1-5' could be before or after noon.")
-    else:
-        assert bob.values == BOB
-        assert "'1-5' could be before or after noon." in bob.warnings[0]
+    assert list(map(str, ann.hours)) == ["Mon 00:00-01:00"]
+    assert bob.errors[0]["message"].startswith("'1-5' could be before or after noon.")
 
 
 def test_availability_column_with_other_content_is_ignored():
@@ -397,7 +395,9 @@ def test_availability_column_with_other_content_is_ignored():
     ],
 )
 def test_no_break_spaces_are_read_as_spaces(file, space):
-    assert read_users(file.replace("_", space)) == read_users(file.replace("_", " "))
+    [row] = read(file.replace("_", space))
+
+    assert ([row], row.errors) == (read(file.replace("_", " ")), [])
 
 
 def test_vcard_work_email_comes_before_the_private_one():

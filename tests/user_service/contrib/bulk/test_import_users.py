@@ -67,7 +67,8 @@ def test_json_lines_are_imported_from_standard_input(client: APIClient) -> None:
 
     result = call("import_users", "-", stdin=join_lines(ann, "", cyd))
 
-    assert result == (0, "created 2, updated 0, unchanged 0, bad 0\n", "")
+    assert result[:2] == (0, "created 2, updated 0, unchanged 0, bad 0\n")
+    assert result.err.startswith("New users with hours who are in UTC, because the file gives no time zone: 1.")
     assert client.get("/users/bob@example.org").json()["timezone"] == "Asia/Tokyo"
     assert get_intervals(client, "bob@example.org") == get_intervals(client, "cyd@example.org") == MORNING["intervals"]
     cyd = client.get("/users/cyd@example.org").json()
@@ -79,18 +80,18 @@ def test_csv_is_imported_and_unused_columns_are_named(import_lines: Import, clie
     result = import_lines(
         "name,email,intervals,timezone,week,shoe size",
         '"Baker, ""Bob""",bob@example.org, monday 09:00-10:00; Monday 10:00 - 12:00 ,Asia/Tokyo,,1',
-        f"Cyd,cyd@example.org,,,{DIGITS}",
-        f"Dee,dee@example.org,,,{HEX.upper()}",
+        f"Cyd,cyd@example.org,,UTC,{DIGITS}",
+        f"Dee,dee@example.org,,UTC,{HEX.upper()}",
         "Eva,eva@example.org,,,",
     )
 
     assert (result.code, result.out) == (0, "created 4, updated 0, unchanged 0, bad 0\n")
     assert result.err.splitlines() == [
-        "Columns used: email: email; name: name; intervals: intervals; timezone: timezone; week: week.",
+        "Columns used: email: email; name: name; timezone: timezone; week: week; availability: intervals.",
         "Columns left out: shoe size.",
-        'Read from line 2: Baker, "Bob" <bob@example.org>',
-        "Read from line 3: Cyd <cyd@example.org>",
-        "Read from line 4: Dee <dee@example.org>",
+        'Read from line 2: Baker, "Bob" <bob@example.org>, Asia/Tokyo, Mon 09:00-12:00',
+        "Read from line 3: Cyd <cyd@example.org>, UTC, Mon 09:00-12:00",
+        "Read from line 4: Dee <dee@example.org>, UTC, Mon 09:00-12:00",
     ]
     bob = client.get("/users/bob@example.org").json()
     assert (bob["name"], bob["timezone"]) == ('Baker, "Bob"', "Asia/Tokyo")
@@ -139,7 +140,7 @@ def test_bad_csv_rows_are_reported_and_the_others_are_imported(import_lines: Imp
 
     assert (result.code, result.out) == (1, "created 1, updated 0, unchanged 0, bad 5\n")
     lines = get_line_errors(result)
-    assert lines[0].startswith("line 2: availability.intervals[0].start: Write a quarter of an hour")
+    assert lines[0].startswith("line 2: intervals: Each time in 09:10-12:00 must be a quarter of an hour")
     assert lines[1] == (
         "line 3: intervals: 'someday' is no day. Use a format such as: Mon-Fri 9:00-17:00; Sat 10:00-12:00"
     )
@@ -193,14 +194,10 @@ def test_empty_file_is_a_success_with_a_hint(import_lines: Import, lines: tuple[
 
 
 def test_file_errors_exit_with_1(tmp_path: Path) -> None:
-    missing, workbook = tmp_path / "missing", tmp_path / "users.xlsx"
-    workbook.write_bytes(b"PK\x03\x04")
+    missing = tmp_path / "missing"
 
     assert call("import_users", str(missing)) == (
         1, "", f"CommandError: Cannot read {missing}: No such file or directory.\n",
-    )  # fmt: skip
-    assert call("import_users", str(workbook)) == (
-        1, "", "CommandError: This is a workbook. Save it as CSV UTF-8.\n",
     )  # fmt: skip
 
 
@@ -255,7 +252,7 @@ def test_siblings_with_the_email_of_their_parents_are_an_error(import_lines: Imp
     assert (result.code, result.out) == (1, "created 1, updated 0, unchanged 0, bad 1\n")
     assert get_line_errors(result)[0].startswith("line 3: line 2 has the same email")
     assert client.get("/users/eva@example.org").json()["name"] == "Mia Albers"
-    assert import_lines(*lines[:2], lines[1])[:2] == (0, "created 0, updated 0, unchanged 2, bad 0\n")
+    assert import_lines(*lines[:2], lines[1])[:2] == (0, "created 0, updated 0, unchanged 1, bad 0\n")
 
 
 def test_contacts_without_an_email_are_counted(import_lines: Import) -> None:
@@ -267,7 +264,10 @@ def test_contacts_without_an_email_are_counted(import_lines: Import) -> None:
     assert result == (
         0,
         "created 1, updated 0, unchanged 0, bad 0\n",
-        "Read from line 5: Bob <bob@example.org>\nContacts left out because they have no email: 2.\n",
+        (
+            "Read from line 5: Bob <bob@example.org>, UTC if new, no hours\n"
+            "Contacts left out because they have no email: 2.\n"
+        ),
     )
     assert json.loads(import_lines(*lines, options=("--json",)).out)["without_email"] == 2
 
@@ -290,7 +290,7 @@ def test_new_users_without_a_name_get_the_local_part_of_their_email(
     result = import_lines("Email address,Nickname", "ann@example.org,", "bob.baker@example.org,")
 
     assert (result.code, result.out) == (0, "created 1, updated 0, unchanged 1, bad 0\n")
-    assert "Read from line 3: (no name) <bob.baker@example.org>\n" in result.err
+    assert "Read from line 3: (no name) <bob.baker@example.org>, UTC if new, no hours\n" in result.err
     assert client.get("/users/bob.baker@example.org").json()["name"] == "bob.baker"
     assert client.get("/users/ann@example.org").json() == ann
 
@@ -403,8 +403,8 @@ def test_week_with_two_readings_is_a_bad_row(import_lines):
     assert "Write 17:30-23:30 or 05:30-11:30" in result.err
 
 
-@pytest.mark.parametrize("cell", ["flexible", "Mon 1-5", "Mon 9:10-12"])
-def test_unreadable_availability_is_a_warning_and_keeps_the_stored_week(import_lines, client, ann, cell):
+@pytest.mark.parametrize("cell", ["flexible", "Mon mornings"])
+def test_availability_without_times_is_a_warning_and_keeps_the_stored_week(import_lines, client, ann, cell):
     rows = ["Bob,bob@example.org,Tue 9-12", f"Cyd,cyd@example.org,{cell}", f"Ann,ann@example.org,{cell}"]
 
     result = import_lines("Name,Email,Availability", *rows)
@@ -473,11 +473,12 @@ def test_columns_and_first_users_are_shown_again_when_a_section_has_other_column
         *("First name,Last name,Email,Joined", "Bob,Baker,bob@example.org,9:00"),
     )
 
-    assert result.err.splitlines()[3:] == [
-        "Read from line 4: Host 2 <host2@example.org>",
+    assert [line.partition(" <")[0] for line in result.err.splitlines()] == [
+        "Columns used: email: Email; name: Name.",
         "Columns used from line 8: email: Email; name: First name, Last name.",
         "Columns left out: Joined.",
-        "Read from line 9: Bob Baker <bob@example.org>",
+        *(f"Read from line {number + 2}: Host {number}" for number in range(3)),
+        "Read from line 9: Bob Baker",
     ]
 
 

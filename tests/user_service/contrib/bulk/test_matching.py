@@ -67,21 +67,8 @@ def test_siblings_are_distinguished_below_a_line_without_a_name():
         "Email,Nickname\neva@example.org,\neva@example.org,Mia\nx@example.org,\nEva@example.org,Noah\n"
     )
 
-    assert result.out == "created 2, updated 1, unchanged 0, bad 1\n"
+    assert result.out == "created 2, updated 0, unchanged 0, bad 1\n"
     assert "line 5: line 2 has the same email" in result.err
-
-
-@pytest.mark.parametrize("header", ["ACME Email", "Sähköposti"])
-def test_list_with_an_unknown_email_header_renames_its_users_with_a_warning(client, header):
-    client.post("/users", {"email": HOME, "name": "Pia"}, format="json")
-    file = f"Name,{header}\nKim Lee,{HOME}\nSam Roe,sunflower77@example.org\n"
-
-    result = import_text(file)
-
-    assert (result.code, result.out) == (0, "created 1, updated 1, unchanged 0, bad 0\n")
-    assert f"line 1: warning: The addresses in '{header}' may be someone else's" in result.err
-    assert get_names(client) == {HOME: "Kim Lee", "sunflower77@example.org": "Sam Roe"}
-    assert "warning" not in import_text(file, "--email-column", header).err
 
 
 def test_list_with_the_email_of_a_third_party_renames_nobody(client):

@@ -14,6 +14,8 @@ from tests.support.commands import call
 LISTS = json.loads(Path(__file__).with_name("people_lists.json").read_text(encoding="utf-8"))
 # Each has one row with a masked address, or without an address.
 WITH_A_BAD_ROW = {"gmeet", "linkedin"}
+# Some of their rows have hours that cannot be read, such as "Lu-Vi 9-17".
+WITH_BAD_HOURS = {"avail_de", "avail_es", "avail_evening", "avail_forms", "avail_fr"}
 
 
 @pytest.mark.parametrize("key", LISTS)
@@ -21,6 +23,9 @@ def test_list_gives_the_expected_user(client, key):
     expected = LISTS[key]
 
     result = call("import_users", "-", stdin=expected["text"])
+    if key in WITH_BAD_HOURS:
+        assert (result.code, ": intervals: " in result.err) == (1, True)
+        result = call("import_users", "-", "--availability-column", "none", stdin=expected["text"])
 
     names = {user["email"]: user["name"] for user in client.get("/users").json()["results"]}
     if expected["may_be_rejected"] and not names:

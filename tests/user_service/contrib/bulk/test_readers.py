@@ -8,6 +8,7 @@ from typing import Any
 import pytest
 
 from user_service.contrib.bulk.exceptions import FileFormatError
+from user_service.contrib.bulk.hours import to_bitmask
 from user_service.contrib.bulk.models import ImportRow
 from user_service.contrib.bulk.readers.encoding import decode_file
 from user_service.contrib.bulk.readers.files import read_file
@@ -16,7 +17,7 @@ from user_service.contrib.bulk.readers.headers import KIND_PATTERNS
 ANN = {"email": "ann@example.org", "name": "Ann Albers"}
 BOB = {"email": "bob@example.org", "name": "Bob Baker"}
 PLAIN = "email,name\nann@example.org,Ann Albers\nbob@example.org,Bob Baker\n"
-NOT_UTF_8 = "This is not UTF-8. Save the file as CSV UTF-8, or specify its encoding, such as --encoding windows-1252."
+NOT_UTF_8 = "This is not UTF-8. Save the file as UTF-8, or pass its code page with --encoding."
 
 
 def read_rows(file: str | bytes, encoding: str | None = None) -> list[ImportRow]:
@@ -189,22 +190,22 @@ def test_time_zone_may_be_a_recent_one_of_windows() -> None:
 
 
 @pytest.mark.parametrize(
-    ("label", "timezone", "is_unknown"),
+    ("label", "timezone"),
     [
-        ("Pacific Time - Vancouver", "America/Vancouver", False),
-        ("Mountain Time - Tucson", "US/Mountain", True),
-        ("Eastern Time - London", "US/Eastern", True),  # in Ontario
-        ("Eastern Time - Sydney, AU", "Australia/Sydney", False),
-        ("Pacific Time (Canada)", "US/Pacific", True),
-        ("Eastern Time - Melbourne, FL", "US/Eastern", True),
+        ("Pacific Time - Vancouver", "America/Vancouver"),
+        ("Mountain Time - Tucson", None),
+        ("Eastern Time - London", None),  # in Ontario
+        ("Eastern Time - Sydney, AU", "Australia/Sydney"),
+        ("Pacific Time (Canada)", None),
+        ("Eastern Time - Melbourne, FL", None),
     ],
 )
-def test_time_zone_is_that_of_the_city_or_has_a_warning(label: str, timezone: str, is_unknown: bool) -> None:
+def test_time_zone_is_that_of_the_city_or_an_error(label: str, timezone: str | None) -> None:
     [row] = read_rows(f"Email;Name;Time zone\nann@example.org;Ann Albers;{label}\n")
 
-    assert row.values == ANN | {"timezone": timezone}
-    expected = [f"The city in '{label}' is unknown, so the time zone is {timezone}"] if is_unknown else []
-    assert [warning.partition(".")[0] for warning in row.warnings] == expected
+    assert row.values.get("timezone") == timezone
+    expected = [] if timezone else [f"'{label}' has an unknown city"]
+    assert [error["message"].partition(".")[0] for error in row.errors] == expected
 
 
 def test_columns_that_are_not_used_are_named() -> None:
@@ -222,7 +223,7 @@ def test_invalid_week_after_a_valid_row_is_an_error() -> None:
 
     ann, bob = read_rows(file)
 
-    assert (ann.values["week"], [error["field"] for error in bob.errors]) == (0, ["week"])
+    assert (to_bitmask(ann.hours), [error["field"] for error in bob.errors]) == (0, ["week"])
 
 
 def test_new_kind_of_column_is_imported_into_the_field_of_the_same_name(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -254,10 +255,8 @@ def test_a_title_above_the_header_is_skipped(above: str) -> None:
             "This looks like JSON, but other text precedes it.",
         ),
         ('```json\n[{"email": "ann@example.org", "name": "Ann"}]\n```\n', "Remove the lines above it: '```json'"),
-        ("Prénom;Nom;Courriel\nAnn;Albers;ann@example.org\n".encode("windows-1252"), NOT_UTF_8),
+        ("Prénom;Nom;Courriel\nAnn;Albers;ann@example.org\n".encode("windows-1252"), "Line 1 is not UTF-8."),
         ("BEGIN:VCALENDAR\nEND:VCALENDAR\n", "This is a calendar or a web page."),
-        (b"PK\x03\x04 a workbook", "This is a workbook. Save it as CSV UTF-8."),
-        (b"\xd0\xcf\x11\xe0 an old one", "This is a workbook. Save it as CSV UTF-8."),
     ],
 )
 def test_a_file_without_usable_rows_names_the_remedy(file: str | bytes, message: str) -> None:
@@ -287,9 +286,6 @@ def test_a_windows_code_page_is_read_if_it_is_named() -> None:
     file = PLAIN.replace("Albers", "Älbers").encode("windows-1252")
 
     assert read_users(file, "windows-1252") == [ANN | {"name": "Ann Älbers"}, BOB]
-    first, second = read_rows(file)
-    assert (first.line, first.errors[0]["message"]) == (2, NOT_UTF_8)
-    assert second.values == BOB
 
 
 def test_an_unknown_encoding_is_an_error() -> None:

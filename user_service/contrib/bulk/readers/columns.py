@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from functools import cached_property
 from itertools import pairwise
 
-from user_service.contrib.bulk.readers.headers import NAME_KINDS, Role, normalize_header, parse_header
+from user_service.contrib.bulk.readers.headers import NAME_KINDS, Role, normalize_header, normalize_words, parse_header
 from user_service.contrib.bulk.readers.values import is_email_list, is_identifier, is_usual, resembles
 
 MOST = 0.5  # a resemblance above this share of the rows is evidence
@@ -33,6 +33,7 @@ class Column:
         is_enough = any if parse_header(text).kind in ("email", "login") else is_usual
         self.holds_emails = is_enough(map(is_email_list, self.values))
         self.header = parse_header(text, holds_emails=self.holds_emails)
+        self.words = normalize_words(text)
         self.is_vague = normalize_header(text) in _VAGUE_HEADERS
         texts = [value for value in self.values if any(map(str.isalpha, value)) and not value[0].isdigit()]
         self.may_hold_names = not self.values or not (self.holds_emails or all(map(is_identifier, texts)))

@@ -1,46 +1,46 @@
 """Decode an import file and split it into lines."""
 
 import io
+import json
+import re
 from collections.abc import Iterator
 
 from common.api.limits import MAX_BODY_BYTES
 from user_service.contrib.bulk.exceptions import FileFormatError
 
-NOT_UTF_8_MESSAGE = (
-    "This is not UTF-8. Save the file as CSV UTF-8, or specify its encoding, such as --encoding windows-1252."
+ENCODING_REMEDY = (
+    "Import the workbook (.xlsx) itself, save the file as CSV UTF-8, or pass its code page with --encoding: "
+    "windows-1252 (Western Europe, Americas), windows-1250 (Central Europe), windows-1251 (Cyrillic), "
+    "windows-1253 (Greek), windows-1254 (Turkish), windows-1255 (Hebrew), windows-1256 (Arabic), "
+    "windows-1257 (Baltic), cp932 (Japanese), cp949 (Korean), gbk or cp950 (Simplified or Traditional Chinese)."
 )
-_WORKBOOK_SIGNATURES = (b"PK\x03\x04", b"\xd0\xcf\x11\xe0")  # .xlsx, .ods and .numbers; .xls
-_UTF_16_BOMS = (b"\xff\xfe", b"\xfe\xff")
+NOT_UTF_8_MESSAGE = "This is not UTF-8. Save the file as UTF-8, or pass its code page with --encoding."
+_UNDECODED_BYTE = re.compile("[\udc80-\udcff]")
 
 
 def decode_file(file: io.BufferedReader, encoding: str | None = None) -> io.TextIOWrapper:
-    """Wrap a binary file as text. Without `encoding`, detect UTF-16 and otherwise assume UTF-8.
+    """Wrap a binary file as text. Without `encoding`, it must be Unicode: no detector can tell code pages apart.
 
-    Invalid bytes become lone surrogates, so that only the rows that contain them are rejected.
+    In a file that is taken for UTF-8, invalid bytes become lone surrogates, so that their line can be named, and
+    because a vCard can give each value its own charset. Reading any other file can raise UnicodeError.
 
     Raises:
-        FileFormatError: The file is a spreadsheet workbook, or the encoding is unknown.
+        FileFormatError: The encoding is unknown.
     """
-    head = file.peek(4)[:4]
-    if head in _WORKBOOK_SIGNATURES:
-        raise FileFormatError("This is a workbook. Save it as CSV UTF-8.")
-    if encoding is None and (utf_16 := _detect_utf_16(head)):
-        return io.TextIOWrapper(file, utf_16, newline="")
+    name = encoding or json.detect_encoding(file.peek(4)[:4])
+    errors = "surrogateescape" if not encoding and name.startswith("utf-8") else "strict"
     try:
-        return io.TextIOWrapper(file, encoding or "utf-8-sig", "surrogateescape", newline="")
+        return io.TextIOWrapper(file, name, errors, newline="")
     except LookupError:
-        raise FileFormatError(f"Unknown encoding: {encoding}. Use a name such as windows-1252 or iso-8859-1.") from None
+        raise FileFormatError(f"Unknown encoding: {encoding}. {ENCODING_REMEDY}") from None
 
 
-def _detect_utf_16(head: bytes) -> str | None:
-    if head.startswith(_UTF_16_BOMS):
-        return "utf-16"
-    # Without a byte order mark, the zero byte of the first character (which is ASCII) shows the byte order.
-    if head[:1] == b"\0":
-        return "utf-16-be"
-    if head[1:2] == b"\0":
-        return "utf-16-le"
-    return None
+def require_utf_8(lines: Iterator[str], first_line_number: int) -> Iterator[str]:
+    """Raise FileFormatError at invalid bytes. The file then has another encoding, in the other lines too."""
+    for line_number, line in enumerate(lines, first_line_number):
+        if not line.isascii() and _UNDECODED_BYTE.search(line):
+            raise FileFormatError(f"Line {line_number} is not UTF-8. {ENCODING_REMEDY}")
+        yield line
 
 
 def read_line(file: io.TextIOWrapper) -> str:

@@ -1,15 +1,18 @@
 """Detect the format of an import file, and pass it to the matching reader."""
 
 import io
+import re
 
 from user_service.contrib.bulk.exceptions import FileFormatError
 from user_service.contrib.bulk.models import ColumnChoices, ImportFile
-from user_service.contrib.bulk.readers.csv import read_csv
-from user_service.contrib.bulk.readers.encoding import iter_lines, read_line
+from user_service.contrib.bulk.readers.csv import read_tables
+from user_service.contrib.bulk.readers.encoding import iter_lines, read_line, require_utf_8
 from user_service.contrib.bulk.readers.json import read_json
+from user_service.contrib.bulk.readers.table import split_rows
 from user_service.contrib.bulk.readers.vcard import read_vcards
 
 _BOM = "\ufeff"
+_JSON_START = re.compile(r'\{|\[\s*(?:[{\["]|\]?$)')  # but not a title such as "[Draft] Staff"
 _CALENDAR_OR_HTML_PREFIXES = ("BEGIN:", "<!", "<?", "<HTML", "<TABLE")
 
 
@@ -27,12 +30,14 @@ def read_file(file: io.TextIOWrapper, choices: ColumnChoices | None = None) -> I
         return ImportFile(iter(()))
 
     content = line.strip().upper()
-    if choices and content.startswith(("BEGIN:VCARD", "{", "[")):
-        raise FileFormatError("Only CSV files have columns. Omit --email-column and --name-column.")
+    is_json = _JSON_START.match(content)
+    if choices and (is_json or content == "BEGIN:VCARD"):
+        raise FileFormatError("Only CSV files and workbooks have columns. Omit the options that choose them.")
     if content == "BEGIN:VCARD":
         return read_vcards(iter_lines(file, line), line_number)
     if content.startswith(_CALENDAR_OR_HTML_PREFIXES):
         raise FileFormatError("This is a calendar or a web page. Export the users as CSV.")
-    if content.startswith(("{", "[")):
+    if is_json:
         return read_json(file, line, line_number)
-    return read_csv(iter_lines(file, line), line_number, choices or ColumnChoices())
+    lines = require_utf_8(iter_lines(file, line), line_number)
+    return ImportFile(read_tables(split_rows(lines, line_number), choices or ColumnChoices()))

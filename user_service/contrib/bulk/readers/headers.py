@@ -28,35 +28,47 @@ class Role(IntEnum):
 
 def _compile(pattern: str) -> re.Pattern[str]:
     """Make the spaces in a pattern optional, so that "first name" also finds "firstname"."""
-    return re.compile(pattern.replace(" ", " ?"))
+    return re.compile(_remove_accents(pattern).replace(" ", " ?"))
 
 
-_NAME = r"names?|\b(?:nom|nombres?|nome|naam|namn|navn)(?:\b|(?=complet))"
+def _remove_accents(text: str) -> str:
+    return "".join(char for char in unicodedata.normalize("NFKD", text) if not unicodedata.combining(char))
+
+
+_NAME = (
+    r"names?|\b(?:nom|nombres?|nome|naam|namn|navn)(?:\b|(?=complet))|"
+    r"姓名|名字|氏名|お?名前|이름|성명|성함|\b(?:(?:полное )?имя|ф и о)\b"  # noqa: RUF001
+)
 _FIRST = (
     r"(?:first|given|fore|christian) names?|\b(?:first(?! name)|fname|imie)\b|vornamen?|prenoms?|"
     "primer nombre|primeiro nome|nome proprio|voornaam|fornamn|fornavn|etunimi"
 )
 _LAST = (
     r"(?:last|sur|family|long|nach|familien) name|\b(?:last(?! name)|lname|sn)\b|zuname|nom de famille|apellidos?|"
-    "apelidos?|cognom[es]?|sobrenome|achternaam|efternamn|e[ft]ternavn|sukunimi|nazwisko"
+    "apelidos?|cognom[es]?|sobrenome|achternaam|efternamn|e[ft]ternavn|sukunimi|nazwisko|фамилия"
 )
 _AND = r" (?:(?:and|und|et|y|e|en|i|och|og) )?"
 # The first pattern that is found in a header gives its kind.
 KIND_PATTERNS = {
     "email": _compile(
-        r"(?:\be |e)?mails?|smtp|courriel|correi?o|messagerie|electronique|\b(?:e post(?:adress)?|mel)\b"
+        r"(?:\be |e)?mails?|smtp|courriel|correi?o|messagerie|electronique|\b(?:e post(?:adress)?|mel)\b|"
+        r"(?:电子)?邮[箱件](?:地址)?|(?:電子)?(?:郵[箱件]|信箱)|(?:e|電子)?メール(?:アドレス)?|이?메일(?: 주소)?|"
+        r"(?:адрес )?(?:эл(?:ектронн..)? )?почт[аы]\b"
     ),
     "login": _compile(
         r"user (?:principal )?name|\b(?:upn|login)\b(?: name)?|benutzer(?:prinzipal)?name|anmeldename|"
         "nom (?:principal )?(?:de l|d) utilisateur(?: principal)?|nombre (?:principal )?de usuario"
     ),
     **{field: _compile(field.replace("_", " ")) for field in PROFILE_FIELDS if field != "name"},
-    "timezone": _compile("time zone|zeitzone|fuseau horaire|zona horaria"),
+    "timezone": _compile(r"time zone|\btz\b|zeitzone|fuseau horaire|zona horaria"),
     "intervals": _compile("intervals"),
     "availability": _compile("availability|verfugbarkeit|disponibilites?|disponibilidad"),
-    "unused_name_part": _compile(r"middle|prefix|suffix|initial|title|phonetic|yomi|segundo nombre|\bzweit|\bweitere"),
+    "unused_name_part": _compile(
+        r"middle|prefix|suffix|initial|title|phonetic|yomi|segundo nombre|\bzweit|\bweitere|^отчество"
+    ),
     "name_part": _compile(
-        r"(?:primer|segundo|1 er|2 [do]*) apellido|apellido (?:[pm]aterno|\d)|tussenvoegsels?|voorvoegsels?"
+        r"(?:primer|segundo|1 er|2 [do]*) apellido|apellido (?:[pm]aterno|\d)|tussenvoegsels?|voorvoegsels?|"
+        "^(?:姓氏?|名|성)$"
     ),
     "name": _compile(f"(?:{_FIRST}|vor und){_AND}(?:{_LAST}|{_NAME})|(?:{_NAME}){_AND}(?:apellido|cognom|sobrenom)."),
     "inverted_name": _compile(
@@ -76,6 +88,7 @@ NAME_KINDS = ("name", "any_name", "inverted_name", "first_name", "last_name", "n
 # In order of precedence: "Student's parent" is a parent.
 _ROLE_WORDS = {
     Role.THIRD_PARTY: "parent|guardian|mother|father|spouse|emergency|manager|supervisor|reports to|approver|assistant|"
+    "buddy|"
     "mentor|referee|referrer|recruiter|(?:created|modified|invited|added|submitted) by|teacher|instructor|advis[eo]r|"
     "counsell?or|coach|boss|lead(?:er)?|sponsor|buyer|purchaser|eltern|mutter|vater|erziehung|vorgesetzt|notfall|"
     "lehrer|mere|pere|responsable|urgence|enseignant|madre|padre|tutor|emergencia",
@@ -104,7 +117,8 @@ _EMAIL_FILLER = re.compile(
 # Qualifiers that describe an address, such as the "G" of "Gmail". A name with the same qualifier still comes first.
 _ADDRESS_WORD = re.compile("g|google|zoom|slack|account|login|current|valid|registered|for|(?:notific|invit)ations?")
 _SECONDARY = re.compile(rf"\b(?:{_PRIVATE})\b|recovery|alternat|se[ck][ou]nd|backup|\bother|additional")
-_REMARK = re.compile(r"\[.*?\]|\(.*?\)")
+REMARK = re.compile(r"\[.*?\]|\(.*?\)")
+_POSSESSIVE = re.compile(r"(?<!what)['’]s\b", re.IGNORECASE)
 _NEGATION = re.compile(r"\b(?:not?|nicht|pas)\b")
 _WORD_BOUNDARY = re.compile(r"(?<=[a-z]{2})(?=[A-Z])|(?<=\d)(?=\D)|(?<=\D)(?=\d)")
 _ENTRA_PROPERTY = re.compile(r".*\[([a-z]+[A-Z]\w+|surname)\].*")  # in every language: Nom [displayName] Obligatoire
@@ -128,12 +142,18 @@ class Header:
     role: Role
     is_bare: bool
 
+    @property
+    def names_other_person(self) -> bool:
+        """Whether it is about a host, a third party, or an unknown owner as in "Pal's time zone"."""
+        has_owner = self.role == Role.UNKNOWN and bool(_POSSESSIVE.search(self.text))
+        return has_owner or self.role in (Role.HOST, Role.THIRD_PARTY)
+
 
 @functools.lru_cache(maxsize=1024)  # the cells of each row without an email are tried as headers
 def parse_header(text: str, *, holds_emails: bool = False) -> Header:
     shortened = _ENTRA_PROPERTY.sub(r"\1", text[:_MAX_HEADER_LENGTH])
-    outside = _normalize_words(_REMARK.sub(" ", shortened))
-    remarks = [remark for remark in map(_normalize_words, _REMARK.findall(shortened)) if not _NEGATION.match(remark)]
+    outside = normalize_words(REMARK.sub(" ", shortened))
+    remarks = [remark for remark in map(normalize_words, REMARK.findall(shortened)) if not _NEGATION.match(remark)]
     # "(First)" and "(guest)" are labels. "(we will send the invite here)" is an instruction.
     labels = [remark for remark in remarks if len(remark.split()) <= 2 or KIND_PATTERNS["name"].fullmatch(remark)]
     kind = _find_kind(outside)
@@ -165,19 +185,18 @@ def _find_qualifiers(words: str, kind: str, *, is_email: bool) -> list[str]:
     return [word for word in rest.split() if not (_EMAIL_FILLER if is_email else _FILLER).fullmatch(word)]
 
 
-def _normalize_words(text: str) -> str:
+def normalize_words(text: str) -> str:
     """Return the words of a text in lower case and without accents, separated by spaces. Split "firstName2" too."""
-    letters = "".join(char for char in unicodedata.normalize("NFKD", text) if not unicodedata.combining(char))
-    return " ".join(re.findall(r"[^\W_]+", _WORD_BOUNDARY.sub(" ", letters).casefold()))
+    return " ".join(re.findall(r"[^\W_]+", _WORD_BOUNDARY.sub(" ", _remove_accents(text)).casefold()))
 
 
 def normalize_header(text: str) -> str:
     """Remove case, accents, spaces and punctuation."""
-    return _normalize_words(text).replace(" ", "")
+    return normalize_words(text).replace(" ", "")
 
 
 @functools.lru_cache(maxsize=256)  # an address book has a few labels, in every row
 def is_secondary(label: str) -> bool:
     """Return whether a header or a label marks an address as private or as a backup."""
-    words = _NEGATION.split(_normalize_words(label[:_MAX_HEADER_LENGTH]))[0]
+    words = _NEGATION.split(normalize_words(label[:_MAX_HEADER_LENGTH]))[0]
     return bool(_SECONDARY.search(words))

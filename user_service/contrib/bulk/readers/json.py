@@ -12,6 +12,7 @@ from common.api.parsers import JSONParser
 from user_service.contrib.bulk.exceptions import FileFormatError
 from user_service.contrib.bulk.models import ImportFile, ImportRow
 from user_service.contrib.bulk.readers.encoding import iter_lines
+from user_service.contrib.bulk.readers.json_spellings import respell_user
 from user_service.contrib.bulk.readers.rows import ParsedRow, build_error_row, validate_row
 from user_service.contrib.bulk.serializers import UserImportSerializer
 
@@ -44,7 +45,7 @@ def _read_json_lines(lines: Iterable[str], first_line_number: int) -> Iterator[I
     serializer = UserImportSerializer()
     for line_number, line in enumerate(lines, first_line_number):
         if line.strip():
-            yield validate_row(line_number, serializer, partial(_parse_object, line))
+            yield _read_object(line_number, serializer, line)
 
 
 def _read_document(document: str, first_line_number: int) -> Iterator[ImportRow]:
@@ -63,8 +64,15 @@ def _read_document(document: str, first_line_number: int) -> Iterator[ImportRow]
             message = "Invalid JSON: It is nested too deeply. The rest of the file is skipped."
             yield build_error_row(line_number, ParseError(message))
             return
-        yield validate_row(line_number, serializer, partial(_parse_object, document[start:position]))
+        yield _read_object(line_number, serializer, document[start:position])
         line_number += document.count("\n", start, position)
+
+
+def _read_object(line_number: int, serializer: UserImportSerializer, text: str) -> ImportRow:
+    row = validate_row(line_number, serializer, partial(_parse_object, text))
+    if not row.errors:  # respelling every object would slow down the import of an export
+        return row
+    return validate_row(line_number, serializer, lambda: ParsedRow(respell_user(_parse_object(text).data)))
 
 
 def _parse_object(text: str) -> ParsedRow:

@@ -3,8 +3,7 @@
 1. Each email column gets an owner: the name with the same qualifiers, as in "Buyer name, Buyer email", or the name that
    resembles its addresses. An unknown header proves nothing, so the values must then support the match.
 2. Among the owners, their `Role` decides, and then the number of different addresses.
-3. If doubt remains, nobody is imported. But the only name and the only email of a row are assumed to belong together,
-   unless a header or the values contradict that.
+3. If doubt remains, nobody is imported.
 """
 
 import re
@@ -20,14 +19,10 @@ _OPAQUE_ADDRESS = re.compile(r"[a-z]{0,3}[._-]?\d+[a-z]{0,2}@", re.IGNORECASE)  
 
 
 class Person(NamedTuple):
-    """A name and the columns with this person's addresses, best first.
-
-    If the person `is_assumed`, neither the headers nor the values show that the addresses belong to the name.
-    """
+    """A name and the columns with this person's addresses, best first."""
 
     name: Name
     emails: list[Column]
-    is_assumed: bool = False
 
     @property
     def distinct_count(self) -> int:
@@ -61,7 +56,9 @@ def select_person(columns: list[Column], emails: list[Column], names: list[Name]
     for left, right in combinations([column for column in person.emails + person.name.columns if column.values], 2):
         if normalize_header(left.header.text) == normalize_header(right.header.text) and left.cells != right.cells:
             raise ColumnError(f"The columns {left.index + 1} and {right.index + 1} are both {left.header.text!r}.")
-    return person._replace(is_assumed=_is_assumed(person))
+    if _is_assumed(person):
+        raise ColumnError(f"The addresses in {person.emails[0].header.text!r} may be someone else's.")
+    return person
 
 
 def _select_only_person(emails: list[Column], names: list[Name]) -> Person:

@@ -7,7 +7,7 @@ from rest_framework.exceptions import APIException, ParseError
 
 from common.api.emails import is_valid_email, parse_email
 from common.api.exceptions import flatten_errors
-from user_service.contrib.bulk.models import ImportRow
+from user_service.contrib.bulk.models import Hours, ImportRow
 from user_service.contrib.bulk.readers.encoding import NOT_UTF_8_MESSAGE
 from user_service.contrib.bulk.serializers import UserImportSerializer
 
@@ -18,6 +18,7 @@ class ParsedRow(NamedTuple):
     data: Any
     other_emails: Sequence[str] = ()
     warnings: Sequence[str] = ()
+    hours: Hours = ()
 
 
 def validate_row(line: int, serializer: UserImportSerializer, parse: Callable[[], ParsedRow]) -> ImportRow:
@@ -33,7 +34,7 @@ def validate_row(line: int, serializer: UserImportSerializer, parse: Callable[[]
     except APIException as exc:
         return build_error_row(line, exc)
     other_emails = [parse_email(email) for email in parsed.other_emails if is_valid_email(email)]
-    return ImportRow(line, values, other_emails=other_emails, warnings=list(parsed.warnings))
+    return ImportRow(line, values, other_emails=other_emails, warnings=list(parsed.warnings), hours=parsed.hours)
 
 
 def build_error_row(line: int, exc: APIException) -> ImportRow:

@@ -1,4 +1,4 @@
-"""Split a CSV file into tables. Title lines may precede the first header, and a report may have several sections."""
+"""Split a file into rows and tables. Titles may precede the first header, and a report may have several sections."""
 
 import csv
 import re
@@ -8,16 +8,15 @@ from operator import itemgetter
 from typing import NamedTuple
 
 from user_service.contrib.bulk.exceptions import FileFormatError
-from user_service.contrib.bulk.readers.encoding import NOT_UTF_8_MESSAGE
 from user_service.contrib.bulk.readers.headers import NAME_KINDS, Role, parse_header
 from user_service.contrib.bulk.readers.values import is_email_list
 
 _SAMPLE_ROWS = 100
 _HEADER_SEARCH_ROWS = 30
+HEAD_ROWS = _HEADER_SEARCH_ROWS + _SAMPLE_ROWS
 _DELIMITERS = ",;\t|"
 _DELIMITER_LINE = re.compile(r"sep=([,;|\t])\s*", re.IGNORECASE)  # an Excel convention
 _JSON_OBJECT = re.compile(r'[\s\[]*\{\s*("|$)')
-_UNDECODED_BYTE = re.compile("[\udc80-\udcff]")
 _NO_HEADER_MESSAGE = (
     "No column for the email was found. The first line must name the columns, with commas, semicolons or tabs "
     "between them, such as: email,name,timezone"
@@ -56,9 +55,9 @@ class Table(NamedTuple):
     further_rows: Iterator[CSVRow]
 
 
-def iter_tables(lines: Iterator[str], first_line_number: int) -> Iterator[Table]:
+def iter_tables(all_rows: Iterator[CSVRow]) -> Iterator[Table]:
     """Yield at least one table. Raise FileFormatError if the file has no header."""
-    for header, group in groupby(_assign_headers(*_read_first_header(lines, first_line_number)), key=itemgetter(0)):
+    for header, group in groupby(_assign_headers(*_read_first_header(all_rows)), key=itemgetter(0)):
         rows = map(itemgetter(1), islice(group, 1, None))
         yield Table(header, list(islice(rows, _SAMPLE_ROWS)), rows)
 
@@ -78,8 +77,9 @@ def _assign_headers(header: CSVRow, rows: Iterator[CSVRow]) -> Iterator[tuple[CS
             return
 
 
-def _read_first_header(lines: Iterator[str], first_line_number: int) -> tuple[CSVRow, Iterator[CSVRow]]:
-    head = list(islice(lines, _HEADER_SEARCH_ROWS + _SAMPLE_ROWS))
+def split_rows(lines: Iterator[str], first_line_number: int) -> Iterator[CSVRow]:
+    """Return the non-empty rows of a CSV file. Raise FileFormatError if it is JSON below a title."""
+    head = list(islice(lines, HEAD_ROWS))
     delimiters = _DELIMITERS
     if match := _DELIMITER_LINE.fullmatch(head[0]):
         delimiters, head, first_line_number = match[1], head[1:], first_line_number + 1
@@ -88,15 +88,23 @@ def _read_first_header(lines: Iterator[str], first_line_number: int) -> tuple[CS
     dialect = max(dialects, key=lambda dialect: _rate_rows(list(_iter_rows(head, *dialect))))
     rows = _iter_rows(chain(head, lines), *dialect, first_line_number)
     first_rows = list(islice(rows, _HEADER_SEARCH_ROWS))
-    index = _find_header(first_rows)
     if any(_JSON_OBJECT.match(line) for line in head) and not any(row.has_email for row in first_rows):
         raise FileFormatError(
             f"This looks like JSON, but other text precedes it. Remove the lines above it: {head[0].strip()[:40]!r}"
         )
+    return chain(first_rows, rows)
+
+
+def rate_as_list(rows: list[CSVRow]) -> int:
+    """Rate the first rows of a sheet: 0 without emails, 2 if a header names a column for them, and otherwise 1."""
+    return any(row.has_email for row in rows) and 1 + any(map(_names_email_column, rows))
+
+
+def _read_first_header(rows: Iterator[CSVRow]) -> tuple[CSVRow, Iterator[CSVRow]]:
+    first_rows = list(islice(rows, _HEADER_SEARCH_ROWS))
+    index = _find_header(first_rows)
     if index is None:
         raise FileFormatError(_NO_HEADER_MESSAGE)
-    if _UNDECODED_BYTE.search("".join(first_rows[index].cells)):
-        raise FileFormatError(NOT_UTF_8_MESSAGE)
     return first_rows[index], chain(first_rows[index + 1 :], rows)
 
 
@@ -152,15 +160,20 @@ def _iter_rows(lines: Iterable[str], delimiter: str, skips_space: bool, first_li
     while True:
         line_number = first_line_number + reader.line_num
         try:
-            cells = [cell.strip() for cell in next(reader)]
+            row = build_row(line_number, next(reader), follows_empty_row=follows_empty_row)
         except StopIteration:
             return
         except csv.Error:
             yield CSVRow(line_number, [], 0, follows_empty_row)
             continue
-        width = len(cells)
-        while cells and not cells[-1]:
-            cells.pop()
-        if cells:
-            yield CSVRow(line_number, cells, width, follows_empty_row)
-        follows_empty_row = not cells
+        if row.cells:
+            yield row
+        follows_empty_row = not row.cells
+
+
+def build_row(line: int, texts: Iterable[str], *, follows_empty_row: bool) -> CSVRow:
+    cells = [text.strip() for text in texts]
+    width = len(cells)
+    while cells and not cells[-1]:
+        cells.pop()
+    return CSVRow(line, cells, width, follows_empty_row)

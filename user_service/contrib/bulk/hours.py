@@ -1,0 +1,60 @@
+"""The hours that the rows of a table give for one person."""
+
+from functools import cache, lru_cache
+from itertools import product
+
+from common.domain import week
+from user_service.contrib.bulk.models import Hours, Shift
+from user_service.serializers.availability import IntervalSerializer
+from user_service.serializers.forms import MAX_TEXT_LENGTH, format_week
+from user_service.timeparse import parse_partial_week
+
+WEEK_EXAMPLE = "Mon-Fri 9:00-17:00; Sat 10:00-12:00"
+_DAYS_OFF = tuple(Shift(day, 0, week.QUARTERS_PER_DAY, is_off=True) for day in range(len(week.DAYS)))
+
+
+@lru_cache(maxsize=4096)  # many people have the same hours
+def parse_hours(text: str) -> Hours:
+    """Parse the text of a week, or of a part of it. Raise ValueError with a message for the user."""
+    if len(text) > MAX_TEXT_LENGTH:
+        raise ValueError(f"A week may have at most {MAX_TEXT_LENGTH} characters.")
+    intervals, days_off = parse_partial_week(text)
+    shifts = [_build_shift(interval["day"], interval["start"], interval["end"]) for interval in intervals]
+    return (*shifts, *(_DAYS_OFF[week.DAYS.index(day)] for day in days_off))
+
+
+@cache  # all users share these objects, and there are only about 30,000
+def _build_shift(day: str, start: str, end: str) -> Shift:
+    serializer = IntervalSerializer(data={"day": day, "start": start, "end": end})
+    if not serializer.is_valid():
+        raise ValueError(f"Each time in {start}-{end} must be a quarter of an hour up to 24:00, such as 08:30.")
+    return Shift(week.DAYS.index(day), serializer.validated_data["start"], serializer.validated_data["end"])
+
+
+def add_hours(earlier: Hours, later: Hours) -> Hours:
+    """Raise ValueError if the hours overlap, or if one has a day off on which the other has hours."""
+    for old, new in product(earlier, later):
+        if new.contradicts(old):
+            raise ValueError(f"{new} contradicts {old}")
+    return tuple(dict.fromkeys(earlier + later))
+
+
+@lru_cache(maxsize=4096)
+def to_bitmask(hours: Hours) -> int | None:
+    """Return the week, or None if the hours are only some days off."""
+    intervals = [week.DayInterval(day, start, end) for day, start, end, is_off in hours if not is_off]
+    return week.from_intervals(intervals) if intervals or len(hours) == len(week.DAYS) else None
+
+
+@lru_cache(maxsize=4096)
+def from_bitmask(bitmask: int) -> Hours:
+    return tuple(Shift(*interval) for interval in week.to_intervals(bitmask)) or _DAYS_OFF
+
+
+def format_bitmask(bitmask: int) -> str:
+    """Return a week on one line, such as `Mon-Fri 09:00-17:00; Sat 10:00-12:00`."""
+    intervals = [
+        {"day": week.DAYS[day], "start": week.format_time(start), "end": week.format_time(end)}
+        for day, start, end in week.to_intervals(bitmask)
+    ]
+    return format_week(intervals).replace("\n", "; ") or "never available"
