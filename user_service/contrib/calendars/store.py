@@ -223,6 +223,8 @@ def _build_change_commands(user: User, calendars: CalendarsByName, name: str, ne
         command("HSET", calendars_key, name, new.encode()),
         command("HSET", cache_key, name, new.encode_sync_cache()),
     ]
+    if is_reservations_calendar(new):  # a canceled meeting has to free its time, even if Redis is out of memory
+        commands.insert(0, command("HDEL", calendars_key, name))
     # A time zone change queues the reservations calendar, so that the worker moves its all-day reservations. Saving
     # the reservations of one event must leave that queue entry in place for the other events.
     if not is_reservations_calendar(new):

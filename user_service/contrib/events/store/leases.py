@@ -2,6 +2,8 @@
 
 One process at a time holds the lease of an event. Acquiring a lease revokes the previous one, whose process may have
 died.
+
+Each write of a lease deletes first. A full Redis accepts such a script, so a canceled meeting still frees its time.
 """
 
 import secrets
@@ -63,7 +65,11 @@ def acquire_lease(event_id: str, extra_emails: Collection[str] = ()) -> Lease:
         previous_token = pending.pop(_LEASE_FIELD, b"")
         emails = sorted({*extra_emails, *pending})
         if emails:
-            commands = [*build_enqueue_sync_commands(event_id, emails), command("HSET", sync_key, _LEASE_FIELD, token)]
+            commands = [
+                command("HDEL", sync_key, _LEASE_FIELD),
+                *build_enqueue_sync_commands(event_id, emails),
+                command("HSET", sync_key, _LEASE_FIELD, token),
+            ]
         else:
             commands = _build_dequeue_sync_commands(event_id)
         conditions = if_revision_is(event_id, revision) | if_lease_is(event_id, previous_token)
@@ -75,7 +81,8 @@ def acquire_lease(event_id: str, extra_emails: Collection[str] = ()) -> Lease:
 def extend_lease(lease: Lease) -> None:
     """Keep the worker from taking over while this process makes progress. Raise LeaseLost if it is too late."""
     conditions = if_lease_is(lease.event_id, lease.token)
-    if not run(compare_and_set(conditions, [_build_takeover_command(lease.event_id)])):
+    takeover = _build_takeover_command(lease.event_id)
+    if not run(compare_and_set(conditions, [command("ZREM", takeover.key, lease.event_id), takeover])):
         raise LeaseLost
 
 
