@@ -50,7 +50,7 @@ def time_series_scheduling(users_url: str, attendees: Sequence[str]) -> float:
     """Return the seconds to schedule a series. The request returns once all reservations are stored."""
     event_url, key = create_event(users_url, [{"email": email} for email in attendees])
     started = time.monotonic()
-    assert send("PUT", f"{event_url}/slot", SERIES, key).status_code == 200
+    assert send("PUT", f"{event_url}/slot", SERIES | {"if_free": False}, key).status_code == 200
     elapsed = time.monotonic() - started
     busy = send("GET", f"{users_url}/users/{attendees[-1]}/busy?start=2030-01-01&end=2031-01-01").json()["busy"]
     assert len(busy) == 53  # the Tuesdays of 2030

@@ -334,6 +334,19 @@ def test_organizer_schedules_a_weekly_series_in_a_few_taps(open_page: OpenPage, 
     expect(page.get_by_text("Canceled")).to_have_count(0)
 
 
+def test_page_asks_about_a_date_of_a_series_that_it_showed_as_free(open_page, system, practice, bob, monday):
+    page = open_page(practice.organizer_link, timezone_id=TIMEZONE)
+    expect(page.locator("#best li").first).to_contain_text("Not each time: Bob")
+    later = monday + timedelta(days=7)
+    requests.put(f"{system.users}/users/{bob}/overrides/{later}", json={"intervals": []}, timeout=30).raise_for_status()
+
+    schedule_button(page).click()
+
+    expect(page.get_by_text(f"Without Bob: {later:%a %-d %b}", exact=True)).to_be_visible()
+    page.get_by_role("button", name="Skip these dates").click()
+    expect(page.locator(f"#date-{later}")).to_contain_text("Canceled")
+
+
 def test_organizer_chooses_the_first_date_of_a_series(open_page: OpenPage, practice: Event, monday: date) -> None:
     tomorrow, later = now().date() + timedelta(days=1), monday + timedelta(days=14)
     page = open_page(practice.organizer_link, timezone_id=TIMEZONE)

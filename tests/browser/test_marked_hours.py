@@ -92,9 +92,9 @@ def test_open_page_follows_her_reservations(system, users, dora, token, open_dev
         laptop.evaluate(SWITCH_TAB)
         eventually(lambda: words in laptop.evaluate(script), f"the notice: {words}")
 
-    event.call("PUT", "/slot", **slot)
+    event.call("PUT", "/slot", **slot, if_free=False)
     wait_for_notice("overlaps another")
     requests.delete(booking, timeout=30).raise_for_status()  # the poll keeps its ETag
     wait_for_notice("none")
-    event.call("PUT", "/slot", **build_slot("09:00", "10:15"))
+    event.call("PUT", "/slot", **build_slot("10:00", "11:00"), if_free=False)
     wait_for_notice("doesn’t reserve")

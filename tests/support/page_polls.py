@@ -56,12 +56,15 @@ class Poll:
     def schedule(self, **series):
         self.call("PUT", "/slot", SLOT | series)
 
+    def schedule_anyway(self, **fields):
+        self.schedule(if_free=False, **fields)
+
     def decline(self, name, key):
         self.call("DELETE", f"/people/{name}", key=key)
 
     def advance_to(self, state, time_machine):
         if state == "a series":
-            self.schedule(repeat="weekly", until="2030-01-21")
+            self.schedule_anyway(repeat="weekly", until="2030-01-21")
         elif state not in ("open", "past the deadline"):
             self.schedule()
         match state:

@@ -89,7 +89,7 @@ class OutsideHours(Conflict):
     """The slot is not within the hours of the event."""
 
     default_code = "outside-hours"
-    default_detail = "This time is outside the event's hours. Choose another one, or leave out if_free."
+    default_detail = """This time is outside the event's hours. Choose another one, or send "if_free": false."""
 
 
 class ReservationConflict(Conflict):

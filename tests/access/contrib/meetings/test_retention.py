@@ -33,7 +33,7 @@ def create_postponed_poll(office):
     body = {"title": "Lunch", "timezone": TIMEZONE, "dates": [FIRST], "start": "09:00", "end": "12:00"}
     event_id = office.call("POST", "/events", body, office.get_token("Ann")).json()["id"]
     office.call("PUT", f"/events/{event_id}/people/Ben", {"email": office.emails["Ben"]})
-    api("PUT", "/slot", at_ten(LAST))(office, event_id)
+    api("PUT", "/slot", at_ten(LAST) | {"if_free": False})(office, event_id)
     return event_id
 
 

@@ -12,8 +12,8 @@ After each step, these invariants hold:
 6. All of this holds after `change_email`. After `delete_user`, no export, page or Redis key names the user.
 7. Whatever is done to a series is done to its moved dates. Each of them is a calendar entry of its own.
 
-In the poll, Ben uses his week. Cleo has marked all hours but one, so nothing else of hers is checked. A meeting
-in that hour is in her emails, as in a guest's, but she is not busy then.
+In the poll, Ben uses his week. Cleo has marked all hours but one, which overrules her calendars but not her meetings.
+Either the poll needs both, or a quorum of one. Time that it does not reserve stays in a subscriber's emails.
 
 The reference model decides who is expected when, and so checks 3, 4 and 7.
 """
@@ -29,7 +29,7 @@ from hypothesis import strategies as st
 from hypothesis.stateful import RuleBasedStateMachine, initialize, precondition, rule, run_state_machine_as_test
 
 from common.domain.timezones import from_epoch_minutes
-from tests.access.contrib.meetings.office import GUEST, USERS, format_schedule, local
+from tests.access.contrib.meetings.office import GUEST, USERS, local
 from tests.support import commands
 from tests.support.meeting_model import (
     FIRST_TIME,
@@ -64,8 +64,8 @@ def has_unmarked_time(kind, name, time):
     return has_marked_hours(kind, name) and any(f"{local(minute):%A.%H}".lower() == UNMARKED for minute in time)
 
 
-def get_reserved_slots(model, name):
-    return [slot for slot in model.slots(name) if not has_unmarked_time(model.kind, name, minutes(slot))]
+def is_unmarked(kind, name, slot):
+    return all(has_unmarked_time(kind, name, [minute]) for minute in minutes(slot))
 
 
 class MeetingMachine(RuleBasedStateMachine):
@@ -81,6 +81,8 @@ class MeetingMachine(RuleBasedStateMachine):
         self.blocked = {name: {} for name in USERS}  # the minutes of each override, by date
         self.sick = {name: set() for name in USERS}
         self.forced = set()  # the minutes at which a caller has booked someone anyway
+        self.unreserved = {name: set() for name in USERS}  # minutes of the poll that it has not taken
+        self.has_quorum = False
         self.renames = 0
 
     @initialize(
@@ -93,6 +95,7 @@ class MeetingMachine(RuleBasedStateMachine):
         at=times,
         moved_offset=st.sampled_from([0, 1]),
         first_destination=first_destinations,
+        has_quorum=st.booleans(),
         destination=destinations,
     )
     def schedule_all(
@@ -108,7 +111,9 @@ class MeetingMachine(RuleBasedStateMachine):
         moved_offset,
         first_destination,
         destination,
+        has_quorum,
     ):
+        self.set_quorum(has_quorum)
         poll = self.build("poll", poll_repeat, Time(1, 180, 60), {"Ben", "Cleo", GUEST})
         assert self.office.put_slot(self.paths["poll"], poll).status_code == 200
         self.expect("poll", poll)
@@ -124,13 +129,24 @@ class MeetingMachine(RuleBasedStateMachine):
         self.move_date(moved_period, destination, insists=True)
         self.move(kind, at, insists=False)
 
+    def get_reserved(self, kind, name):
+        """Return the minutes that each meeting takes from a user."""
+        slots = [slot for slot in self.meetings[kind].slots(name) if not is_unmarked(kind, name, slot)]
+        return [minutes(slot) - (self.unreserved[name] if kind == "poll" else set()) for slot in slots]
+
+    def get_other_meetings(self, kind, name):
+        return set().union(
+            *(time for other in self.meetings.keys() - {kind} for time in self.get_reserved(other, name))
+        )
+
     def build(self, kind, repeat, at, invited, buffer=0):
         def is_busy(name, time, buffer_time):
-            if name == GUEST or has_marked_hours(kind, name):
-                return has_unmarked_time(kind, name, time)
-            other_models = [model for other, model in self.meetings.items() if other != kind]
-            others = [slot for model in other_models for slot in get_reserved_slots(model, name)]
-            appointments = self.sick[name].union(*map(minutes, others))
+            if name == GUEST:
+                return False
+            others = self.get_other_meetings(kind, name) if name in self.users else set()
+            if has_marked_hours(kind, name):
+                return has_unmarked_time(kind, name, time) or bool(others & time)
+            appointments = self.sick[name] | others
             return bool(appointments & (time | buffer_time) or set().union(*self.blocked[name].values()) & time)
 
         organizer = "Ann" if kind == "page" else ""
@@ -154,6 +170,12 @@ class MeetingMachine(RuleBasedStateMachine):
         return [period for period in model.upcoming if period in model.moved] if model else []
 
     # What the organizer does
+
+    @rule(has_quorum=st.booleans())
+    def set_quorum(self, has_quorum):
+        self.has_quorum = has_quorum
+        path, body = self.paths["poll"].replace("event", "events"), {"min_attendees": 1 if has_quorum else None}
+        self.office.call("PATCH", path, body, self.office.poll_key)
 
     @precondition(lambda self: "page" not in self.meetings)
     @rule(repeat=repeats, at=times, buffer=buffers)
@@ -199,11 +221,14 @@ class MeetingMachine(RuleBasedStateMachine):
             assert response.status_code == (409 if new.regular else 400)
             self.expect(kind, None)
             return
+        if kind == "poll":
+            self.answer_question(old, new, response, insists=insists, is_restoring=True)
+            return
         conflicts = old.conflicts(new)
         assert response.status_code == (200 if conflicts else 302)
         if conflicts and insists:
             assert self.office.confirm(url, response).status_code == 302
-            absent = set() if kind == "poll" else conflicts.keys() - {"Ann"}
+            absent = conflicts.keys() - {"Ann"}
             new = new.decline_date(period, absent)
             self.force(new, {name: conflicts[name] for name in conflicts.keys() - absent})
         self.expect(kind, new if insists or not conflicts else None)
@@ -293,17 +318,17 @@ class MeetingMachine(RuleBasedStateMachine):
         self.expect(kind, old.cancel())
         del self.meetings[kind]
 
-    @rule(repeat=repeats, at=times)
-    def reopen_and_schedule_the_poll(self, repeat, at):
+    @rule(repeat=repeats, at=times, insists=st.booleans())
+    def reopen_and_schedule_the_poll(self, repeat, at, insists):
         old = self.meetings["poll"]
         new = self.build("poll", repeat, at, old.invited - old.left)
         if not (old.upcoming and new.upcoming):
             return
         self.office.call("DELETE", f"{self.paths['poll'].replace('event', 'events')}/slot", token=self.office.poll_key)
         self.expect("poll", old.cancel())
-        assert self.office.put_slot(self.paths["poll"], new).status_code == 200
-        self.force(new, self.meetings["poll"].conflicts(new))
-        self.expect("poll", replace(new, unsubscribed=old.unsubscribed))
+        new = replace(new, unsubscribed=old.unsubscribed)
+        if not self.put_slot(self.meetings["poll"], new, insists=insists):
+            self.put_slot(self.meetings["poll"], new, insists=True)
 
     def change_schedule(self, old, new, *, insists):
         if old.kind == "api":
@@ -332,10 +357,7 @@ class MeetingMachine(RuleBasedStateMachine):
         return old.decline_if_busy(new)
 
     def put_booking(self, old, new, *, if_free=True):
-        is_unchanged = (format_schedule(old), old.invited) == (format_schedule(new), new.invited)
-        conflicts = (
-            replace(old, invited=frozenset()).conflicts(replace(new, buffer=0)) if is_unchanged else old.conflicts(new)
-        )
+        conflicts = old.conflicts(new)
         response = self.office.put_booking(new, title=self.titles["api"], if_free=if_free)
         if conflicts and if_free:
             assert response.json()["people"] == [self.office.emails[name] for name in sorted(conflicts)]
@@ -347,22 +369,55 @@ class MeetingMachine(RuleBasedStateMachine):
 
     def reschedule_poll(self, old, new, *, insists):
         """Type a time on the page. The length of a poll's meeting can only be changed through the API."""
-        conflicts, url = old.conflicts(new), f"{self.paths['poll']}/slot"
         if new.time.length != 60:
-            assert self.office.put_slot(self.paths["poll"], new).status_code == 200
-            insists = True
-        else:
-            begin = f"{local(new.slot(new.periods[0])[0]):%Y-%m-%dT%H:%M}"
-            series = {"repeat": new.repeat, "until": new.date(new.last)} if new.repeat else {}
-            response = self.office.organize(url, begin=begin, timezone=TIMEZONE, **series)
-            if response.status_code == 200:  # "Change the time?"
-                response = self.office.confirm(url, response)
-            assert response.status_code == (200 if conflicts else 302), response.text
-            if conflicts and insists:
-                assert self.office.confirm(url, response).status_code == 302
-        if insists:
-            self.force(new, conflicts)
-        self.expect("poll", new if insists or not conflicts else None)
+            self.put_slot(old, new, insists=insists)
+            return
+        url, begin = f"{self.paths['poll']}/slot", f"{local(new.slot(new.periods[0])[0]):%Y-%m-%dT%H:%M}"
+        series = {"repeat": new.repeat, "until": new.date(new.last)} if new.repeat else {}
+        response = self.office.organize(url, begin=begin, timezone=TIMEZONE, **series)
+        if response.status_code == 200:  # "Change the time?"
+            response = self.office.confirm(url, response)
+        self.answer_question(old, new, response, insists=insists)
+
+    def put_slot(self, old, new, *, insists):
+        response = self.office.put_slot(self.paths["poll"], new, **({"if_free": False} if insists else {}))
+        is_rejected = not insists and self.is_blocked(old, new, self.users)
+        assert response.status_code == (409 if is_rejected else 200), response.text
+        self.expect_poll(old, None if is_rejected else new, is_forced=insists)
+        return not is_rejected
+
+    def answer_question(self, old, new, response, *, insists, is_restoring=False):
+        """The page asks if the poll cannot meet. With `insists`, Ann confirms."""
+        asks = self.is_blocked(old, new, new.invited)
+        assert response.status_code == (200 if asks else 302), response.text
+        if asks and insists:
+            assert self.office.confirm(f"{self.paths['poll']}/slot", response).status_code == 302
+        self.expect_poll(old, None if asks and not insists else new, is_forced=asks, is_restoring=is_restoring)
+
+    def is_blocked(self, old, new, names):
+        """Return whether the poll needs one of these people on a date on which they are not free."""
+        conflicts = old.conflicts(new)
+        for period in set().union(*(conflicts.get(name, ()) for name in names)):
+            coming = [
+                name for name in new.invited if new.is_expected(name, period) and period not in conflicts.get(name, ())
+            ]
+            if not (self.has_quorum and coming):
+                return True
+        return False
+
+    def expect_poll(self, old, new, *, is_forced, is_restoring=False):
+        """Unless Ann has forced it, the poll takes only time that it had, or has found free."""
+        for name in self.users - {"Ann"} if new else ():
+            had = set().union(*map(minutes, old.slots(name)))
+            if is_forced and not is_restoring:
+                self.unreserved[name] = set()
+                self.forced |= set().union(*map(minutes, new.slots(name))) & self.get_other_meetings("poll", name)
+                continue
+            busy = set().union(*(minutes(new.slot(period)) for period in old.conflicts(new).get(name, ()))) - had
+            never_reserved = had - set().union(*self.get_reserved("poll", name))
+            self.unreserved[name] = never_reserved if is_forced else never_reserved | busy
+            self.forced |= busy if is_forced else set()
+        self.expect("poll", new)
 
     def force(self, model, conflicts):
         for period in set().union(*conflicts.values()):
@@ -375,12 +430,18 @@ class MeetingMachine(RuleBasedStateMachine):
         model = self.get_upcoming(kind)
         return model if model and name in model.invited and (name, self.paths[kind]) in self.office.links else None
 
+    def as_undo(self, model, name):
+        """Someone who undoes a decline has no need of their marks: only their other meetings are conflicts."""
+        if not has_marked_hours(model.kind, name):
+            return model
+        return replace(model, is_busy=lambda name, time, _buffer: bool(self.get_other_meetings("poll", name) & time))
+
     @rule(kind=kinds_with_pages, name=attendees)
     def decline_or_undo(self, kind, name):
         if old := self.get_link_holder(kind, name):
             has_left = name in old.left
             new = replace(old, left=old.left ^ {name})
-            expected = new if has_marked_hours(kind, name) else old.decline_if_busy(new)
+            expected = self.as_undo(old, name).decline_if_busy(new)
             response = self.office.use_link(name, self.paths[kind], **{"rejoin" if has_left else "remove": name})
             assert response.status_code == (200 if expected else 409)
             self.expect(kind, expected, reports=True)
@@ -390,7 +451,7 @@ class MeetingMachine(RuleBasedStateMachine):
         old = self.get_link_holder(kind, name)
         if old and old.repeat and name not in old.left and period in old.upcoming:
             new = replace(old, declined=old.declined ^ {(name, period)})
-            expected = new if has_marked_hours(kind, name) else old.reject_if_busy(new)
+            expected = self.as_undo(old, name).reject_if_busy(new)
             action = "come" if (name, period) in old.declined else "miss"
             response = self.office.use_link(name, self.paths[kind], person=name, **{action: old.date(period)})
             assert response.status_code == (200 if expected else 409)
@@ -484,11 +545,8 @@ class MeetingMachine(RuleBasedStateMachine):
             return
         silent = self.meetings.get(kind, new).unsubscribed | new.unsubscribed  # even their removal sends no email
         before = {name: self.get_entries(kind, name) for name in self.office.emails.keys() - silent}
-        if kind == "poll":  # it trusts her hours, but no booking may take that time afterwards
-            had = get_reserved_slots(self.meetings[kind], "Cleo") if kind in self.meetings else []
-            gained = set().union(*(minutes(slot) for slot in get_reserved_slots(new, "Cleo") if slot not in had))
-            booked = [slot for other, model in self.meetings.items() if other != kind for slot in model.slots("Cleo")]
-            self.forced |= gained & set().union(*map(minutes, booked))
+        for name in USERS if kind == "poll" else ():
+            self.unreserved[name] &= set().union(*map(minutes, new.slots(name)))
         self.meetings[kind], self.titles[kind] = new, title or self.titles[kind]
         recipients = Counter()
         for name, old_entries in before.items():
@@ -510,18 +568,16 @@ class MeetingMachine(RuleBasedStateMachine):
             if name == GUEST:
                 continue
 
-            times_taken = [
-                minutes(slot) for model in self.meetings.values() for slot in get_reserved_slots(model, name)
-            ]
+            times_taken = [time for kind in self.meetings for time in self.get_reserved(kind, name)]
             sick = {minute for minute in self.sick[name] if minute >= office.now}
             assert set().union(*map(minutes, office.read_busy(name))) == sick.union(*times_taken)
             assert office.read_feed(name) == expected["page"] | expected["api"]
-            assert office.list_meetings(name) == {
-                (title, next(slot for slot in slots if slot[1] > office.now))
-                for kind, model in self.meetings.items()
-                for title, slots in self.get_entries(kind, name).values()
-                if name in model.invited and not has_unmarked_time(kind, name, minutes(slots[0]))
-            }
+            listed = set()
+            for kind in self.meetings:
+                reserved = set().union(*self.get_reserved(kind, name))
+                for title, slots in self.get_entries(kind, name).values():
+                    listed.update([(title, slot) for slot in slots if minutes(slot) & reserved][:1])
+            assert office.list_meetings(name) == listed
             assert all(one & other <= self.forced for one, other in combinations(times_taken, 2))
 
 
@@ -575,3 +631,29 @@ def test_invariants_hold_for_each_change_of_a_moved_date(open_office, repeat):
     machine.rename("page")
     assert machine.get_moved_periods() == [2]
     machine.cancel("page")
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("has_quorum", [False, True])
+def test_invariants_hold_for_each_way_in_which_a_poll_takes_time(open_office, has_quorum):
+    """The random walks of the quick profile rarely bring a poll and a booking to the same time."""
+    machine = MeetingMachine(open_office)
+    machine.set_quorum(has_quorum)
+    poll = machine.build("poll", "weekly", Time(1, 0, 60), {"Ben", "Cleo", GUEST})
+    machine.office.put_slot(machine.paths["poll"], poll)
+    machine.expect("poll", poll)
+    machine.book_in_browser("fortnightly", Time(0, 180, 60), 0)
+
+    for insists in (False, True):
+        for at in (Time(0, 0, 60), Time(0, 0, 90), Time(0, 60, 60), Time(0, 180, 60), Time(0, 180, 90), Time(1, 0, 60)):
+            machine.move("poll", at, insists)
+    machine.move("poll", Time(0, 180, 60), insists=True)
+    for name in ("Ben", "Cleo"):
+        machine.decline_or_undo("poll", name)
+        machine.decline_or_undo("poll", name)
+        machine.decline_or_accept_date("poll", name, 0)
+    machine.reopen_and_schedule_the_poll("weekly", Time(0, 180, 60), insists=False)
+    for insists in (False, False, True):
+        machine.skip_or_restore("poll", 2, insists)
+    machine.cancel("page")
+    machine.book_in_browser("weekly", Time(0, 180, 30), 0)

@@ -1,7 +1,6 @@
 """Dora is logged in, and marks Monday at 9:00 in Ann's poll. That response is hers, and its meeting takes her time."""
 
 import json
-from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace
 from datetime import UTC, datetime
 
@@ -134,7 +133,7 @@ def test_repeated_intervals_with_a_token_stay_those_of_a_guest(new_poll, ann, re
 
 def test_organizer_who_corrects_her_name_answers_no_added_hours_for_her(poll, ann, reserved):
     poll.call("PATCH", "", {"end": "13:00"})
-    poll.schedule(**at("12:00", "13:00"))
+    poll.schedule_anyway(**at("12:00", "13:00"))
 
     save(open_browser(token=ann), f"{poll.path}?person=Dora", name="Dee", sure="renamed")
     save(open_browser(token=ann), f"{poll.path}?person=Dee")
@@ -147,7 +146,7 @@ def test_added_hours_that_she_saves_unmarked_reserve_nothing(poll, laptop, reser
 
     save(laptop, poll.path)
 
-    poll.schedule(**at("12:00", "13:00"))
+    poll.schedule_anyway(**at("12:00", "13:00"))
     assert reserved() == []
 
 
@@ -181,17 +180,17 @@ def test_program_with_her_token_adds_a_guest_beside_her(poll, dora):
     [
         pytest.param("10:00", "11:00", True, id="if needed"),
         pytest.param("11:00", "12:00", False, id="not marked"),
-        pytest.param("10:30", "11:30", False, id="partly marked"),
+        pytest.param("10:30", "11:30", True, id="partly marked"),
         pytest.param("12:00", "13:00", True, id="added later"),
         pytest.param("08:30", "09:30", True, id="partly outside the poll"),
     ],
 )
-def test_rescheduling_reserves_all_but_time_that_she_left_unmarked(poll, laptop, reserved, *, start, end, is_reserved):
+def test_forced_meeting_is_reserved_unless_she_marked_none_of_it(poll, laptop, reserved, *, start, end, is_reserved):
     save(laptop, poll.path, free=[NINE, f"{TEN}/0/15"])
-    poll.schedule()
+    poll.schedule_anyway()
     poll.call("PATCH", "", {"end": "13:00"})
 
-    poll.schedule(**at(start, end))
+    poll.schedule_anyway(**at(start, end))
 
     assert reserved() == ([f"01-07T{start}"] if is_reserved else [])
 
@@ -200,7 +199,7 @@ def test_series_omits_the_dates_that_dst_moves_out_of_her_hours(poll, dora, rese
     hours = [{"day": "monday", "start": "04:00", "end": "05:00"}]
     poll.call("PUT", "/people/Dora", {"timezone": "America/New_York", "intervals": hours}, dora)
 
-    poll.schedule(start="2030-03-04T09:00:00Z", end="2030-03-04T10:00:00Z", repeat="weekly", until="2030-03-18")
+    poll.schedule_anyway(start="2030-03-04T09:00:00Z", end="2030-03-04T10:00:00Z", repeat="weekly", until="2030-03-18")
 
     assert reserved() == ["03-04T09:00"]
 
@@ -210,16 +209,16 @@ def test_whole_day_is_reserved_in_her_time_zone(api_request, ann, dora, laptop, 
     poll = Poll(api_request, ann, dates=["2030-01-07", "2030-01-08"], start="00:00", end="24:00", duration=1440)
     save(laptop, poll.path, free="2030-01-07.24", timezone="Asia/Tokyo")
 
-    poll.schedule(start="2030-01-07T00:00:00Z", end="2030-01-08T00:00:00Z")
+    poll.schedule_anyway(start="2030-01-07T00:00:00Z", end="2030-01-08T00:00:00Z")
     assert reserved() == ["01-06T15:00"]
-    poll.schedule(start="2030-01-08T00:00:00Z", end="2030-01-09T00:00:00Z")
+    poll.schedule_anyway(start="2030-01-08T00:00:00Z", end="2030-01-09T00:00:00Z")
     assert reserved() == []
 
 
 def test_unmarked_hours_do_not_free_her_second_response(poll, root, reserved):
     poll.call("PUT", "/people/Zed", {"email": DORA}, root)
 
-    poll.schedule(**at("11:00", "12:00"))
+    poll.schedule_anyway(**at("11:00", "12:00"))
 
     assert reserved() == ["01-07T11:00"]
 
@@ -267,7 +266,7 @@ def test_declines_and_skipped_dates_free_her(poll, dora, reserved):
 
 
 def test_hours_that_were_added_while_she_had_declined_are_unseen(poll, dora, laptop, reserved):
-    poll.schedule(**at("12:00", "13:00"))
+    poll.schedule_anyway(**at("12:00", "13:00"))
     poll.decline("Dora", dora)
     poll.call("PATCH", "", {"end": "13:00"})
 
@@ -318,11 +317,11 @@ def test_next_user_with_her_email_is_not_reserved(api_request, poll, root, creat
     assert reserved() == []
 
 
-def test_poll_neither_checks_nor_reveals_her_other_meetings(api_request, poll, ann, book):
+def test_forced_poll_reveals_neither_her_email_nor_her_other_meetings(api_request, poll, ann, book):
     assert book() == 201
     save(open_browser(token=ann), poll.path, free=NINE)
 
-    poll.schedule(if_free=["Dora"], buffer=15)
+    poll.schedule_anyway()
 
     api = f"/events/{poll.id}"
     for path in (api, f"{api}?format=ics", f"{api}/people/Dora", poll.path, f"{poll.path}?person=Dora", "/contacts"):
@@ -330,21 +329,6 @@ def test_poll_neither_checks_nor_reveals_her_other_meetings(api_request, poll, a
         assert response.status_code == 200
         assert not any(secret in response.text for secret in (DORA, "No longer free", "by their week"))
     assert [each["email"] for each in json.loads(commands.call("list_conflicts", "--json").out)["results"]] == [DORA]
-
-
-def test_booking_that_races_the_poll_is_rejected_or_listed_as_a_conflict(poll, root, book):
-    booker, body = open_browser(token=root), {"title": "Race", "attendees": [DORA], **SLOT}
-    with ThreadPoolExecutor() as pool:
-        for _ in range(10):
-            booking = pool.submit(booker.put, "/bookings/race", body, "application/json")
-            poll.schedule()
-            status = booking.result().status_code
-
-            conflicts = json.loads(commands.call("list_conflicts", "--json").out)["results"]
-            assert (status, len(conflicts)) in [(409, 0), (201, 1)]
-            booker.delete("/bookings/race")
-            assert book() == 409
-            poll.call("DELETE", "/slot")
 
 
 def test_buffer_of_a_booking_keeps_clear_of_the_meeting(poll, book):

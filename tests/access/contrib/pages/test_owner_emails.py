@@ -11,6 +11,7 @@ from cryptography.fernet import Fernet
 
 from tests.support import commands
 from tests.support.access import ANN
+from tests.support.events import ALWAYS
 from tests.support.mail_server import MailServer
 from tests.support.page_polls import BEN, Poll, open_browser, read_text, save
 from user_service.contrib.events import store
@@ -40,7 +41,7 @@ def take_emails(settings, time_machine):
 
 @pytest.fixture
 def dora(api_request, create_user, create_token):
-    create_user(DORA, name="Dora")
+    create_user(DORA, name="Dora", availability=ALWAYS)
     token = create_token(DORA)
     api_request("PATCH", f"/users/{DORA}", token, {"timezone": "Asia/Tokyo"})
     return token
@@ -120,7 +121,7 @@ def test_organizer_is_invited_once(poll, ann, take_emails, address):
 
 
 def test_she_is_invited_only_once_her_time_is_reserved(poll, take_emails):
-    poll.schedule(start="2030-01-07T11:00:00Z", end="2030-01-07T12:00:00Z")
+    poll.schedule_anyway(start="2030-01-07T11:00:00Z", end="2030-01-07T12:00:00Z")
     assert take_emails() == []
 
     poll.schedule()
@@ -133,7 +134,7 @@ def test_she_stays_unsubscribed(poll, take_emails):
     open_browser().post(get_link(*take_emails()))
 
     poll.call("DELETE", "/slot")
-    poll.schedule(**LATER)
+    poll.schedule_anyway(**LATER)
 
     assert take_emails() == []
 
@@ -148,7 +149,7 @@ def test_meeting_that_was_scheduled_without_an_invitation_sends_one_only_if_her_
     assert commands.call("run_worker", "--once").code == 0
     poll.decline("Ben", BEN)
     assert take_emails() == []
-    poll.schedule(**LATER)
+    poll.schedule_anyway(**LATER)
     assert list_recipients(take_emails()) == [DORA]
 
 
@@ -247,7 +248,7 @@ def test_organizer_who_unsubscribes_is_not_invited_again(poll, ann, take_emails,
     [link] = [get_link(email) for email in take_emails() if email["To"] == address]
 
     open_browser().post(link)
-    poll.schedule(**LATER)
+    poll.schedule_anyway(**LATER)
 
     assert list_recipients(take_emails()) == [DORA]
 
@@ -297,7 +298,7 @@ def test_page_after_unsubscribing_is_in_her_time_zone(poll, take_emails):
 
 
 def test_opt_in_pages_show_her_time_zone_only_behind_the_link_in_the_email(poll, take_emails):
-    poll.schedule(start="2030-01-07T11:00:00Z", end="2030-01-07T12:00:00Z")
+    poll.schedule_anyway(start="2030-01-07T11:00:00Z", end="2030-01-07T12:00:00Z")
     requested = open_browser(poll.key).post(f"{poll.path}/mail", {"email": DORA})
     link = re.search(r"/event/\w+/mail\?token=[\w-]+", get_text(*take_emails()))[0]
 

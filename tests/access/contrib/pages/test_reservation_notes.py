@@ -1,4 +1,4 @@
-"""Dora has marked Monday at 9:00 in Ann's poll. Her pages say if it takes her time twice, or not at all."""
+"""Dora has marked Monday at 9:00 in Ann's poll. Her pages say if Ann makes it take her time twice, or not at all."""
 
 import re
 from dataclasses import replace
@@ -100,7 +100,7 @@ def book(api_request, root):
 def test_poll_that_is_scheduled_over_a_booking_tells_her_on_each_device(poll, laptop, phone, book):
     book()
 
-    poll.schedule()
+    poll.schedule_anyway()
 
     assert read_notes(laptop, poll.path) == read_notes(phone, poll.path) == [overlap()]
     assert list_marked_titles(phone) == ["Interview", "Lunch"]
@@ -108,8 +108,8 @@ def test_poll_that_is_scheduled_over_a_booking_tells_her_on_each_device(poll, la
 
 def test_two_polls_at_one_time_tell_her_until_she_declines_one(poll, create_poll, dora, phone):
     other = create_poll(title="Review")
-    other.schedule()
-    poll.schedule()
+    other.schedule_anyway()
+    poll.schedule_anyway()
     assert read_notes(phone, poll.path) == read_notes(phone, other.path) == [overlap()]
     assert list_marked_titles(phone) == ["Lunch", "Review"]
 
@@ -118,23 +118,11 @@ def test_two_polls_at_one_time_tell_her_until_she_declines_one(poll, create_poll
     assert read_notes(phone, poll.path) == read_notes(phone, other.path) == list_marked_titles(phone) == []
 
 
-def test_undoing_a_decline_tells_her_of_a_booking_made_meanwhile(poll, dora, phone, book):
-    poll.schedule()
-    poll.decline("Dora", dora)
-    book()
-
-    page = press(phone, phone.get(poll.path), "I can come after all")
-
-    assert overlap() in read_text(page)
-    assert list_marked_titles(phone) == ["Interview", "Lunch"]
-
-
-@pytest.mark.parametrize("slot", [at("09:00", "10:15"), at("10:00", "11:00")], ids=["extended", "moved"])
-def test_meeting_that_leaves_her_hours_is_not_reserved(poll, phone, slot):
-    poll.schedule()
+def test_meeting_that_leaves_her_hours_is_not_reserved(poll, phone):
+    poll.schedule_anyway()
     assert read_notes(phone, poll.path) == []
 
-    poll.schedule(**slot)
+    poll.schedule_anyway(**at("10:00", "11:00"))
 
     assert read_notes(phone, poll.path) == [unreserved()]
 
@@ -144,15 +132,15 @@ def test_series_names_the_dates_that_dst_moves_out_of_her_hours(create_poll, dor
     hours = [{"day": "monday", "start": "09:00", "end": "10:00"}]
     poll.call("PUT", "/people/Dora", {"timezone": "America/New_York", "intervals": hours}, dora)
 
-    poll.schedule(**at("14:00", "15:00", "03-04"), repeat="weekly", until="2030-04-08")
+    poll.schedule_anyway(**at("14:00", "15:00", "03-04"), repeat="weekly", until="2030-04-08")
 
     assert read_notes(phone, poll.path) == [unreserved("11 Mar, 18 Mar and 25 Mar")]
 
 
 def test_meeting_that_is_not_reserved_tells_her_once_she_is_booked(poll, phone, book):
-    poll.schedule(**at("09:00", "10:15"))
+    poll.schedule_anyway(**at("10:00", "11:00"))
 
-    book()
+    book(**at("10:00", "11:00"))
 
     assert read_notes(phone, poll.path) == [overlap(), unreserved()]
 
@@ -160,7 +148,7 @@ def test_meeting_that_is_not_reserved_tells_her_once_she_is_booked(poll, phone, 
 def test_remedy_keeps_others_from_booking_her(api_request, poll, create_token, time_machine):
     time_machine.move_to("2030-01-01T00:00:00Z")  # a calendar is read only for a limited time ahead
     phone, root = open_browser(token=create_token(DORA)), create_token(ANN, Scope.WRITE_USERS)
-    poll.schedule(**at("10:00", "11:00"), **SERIES)
+    poll.schedule_anyway(**at("10:00", "11:00"), **SERIES)
     path = re.search('<a href="([^"]+)">your calendars', phone.get(poll.path).text)[1]
     copy = SimpleUploadedFile("lunch.ics", phone.get(f"{poll.path}/calendar").content)
 
@@ -175,7 +163,7 @@ def test_remedy_keeps_others_from_booking_her(api_request, poll, create_token, t
 @pytest.mark.parametrize("series", [{}, SERIES], ids=["single", "series"])
 def test_her_page_offers_the_decline_that_it_advises(create_poll, phone, free, series):
     poll = create_poll(free=free)
-    poll.schedule(**series)
+    poll.schedule_anyway(**series)
     page = phone.get(poll.path)
     assert "If not, decline." in read_text(page)
     assert page.text.count('name="miss"') == (3 if series else 0)
@@ -191,7 +179,7 @@ def test_organizer_is_not_advised_to_decline(poll, ann, book):
     save(browser, poll.path, free="monday.10")
     book(attendees=[ANN])
 
-    poll.schedule()
+    poll.schedule_anyway()
 
     advice = "This meeting overlaps another of your meetings on 7 Jan. You can choose another time."
     assert read_notes(browser, poll.path) == [advice, unreserved(otherwise="")]
@@ -199,14 +187,14 @@ def test_organizer_is_not_advised_to_decline(poll, ann, book):
 
 
 def test_year_of_dates_is_cut_short(poll, phone):
-    poll.schedule(**at("10:00", "11:00"), repeat="weekly", until="2030-12-30")
+    poll.schedule_anyway(**at("10:00", "11:00"), repeat="weekly", until="2030-12-30")
 
     assert read_notes(phone, poll.path) == [unreserved("7 Jan, 14 Jan, 21 Jan, 28 Jan and 48 more")]
 
 
 def test_declined_skipped_and_past_dates_are_left_out(poll, laptop, book, create_token, time_machine):
-    book(repeat="weekly", until="2030-01-28")
-    poll.schedule(**at("09:00", "10:15"), repeat="weekly", until="2030-01-28", skipped=["2030-01-14"])
+    book(**at("10:00", "11:00"), repeat="weekly", until="2030-01-28")
+    poll.schedule_anyway(**at("10:00", "11:00"), repeat="weekly", until="2030-01-28", skipped=["2030-01-14"])
     laptop.post(f"{poll.path}/absences", {"person": "Dora", "miss": "2030-01-21"})
 
     time_machine.move_to("2030-01-08T00:00:00Z")
@@ -219,15 +207,15 @@ def test_declined_skipped_and_past_dates_are_left_out(poll, laptop, book, create
 def test_list_names_the_first_overlap_if_a_series_shows_another_date(poll, phone, book):
     book(**at("09:30", "10:30"), repeat="fortnightly", until="2030-02-04")
 
-    poll.schedule(**at("09:00", "10:00", "01-14"), repeat="weekly", until="2030-02-04")
+    poll.schedule_anyway(**at("09:00", "10:00", "01-14"), repeat="weekly", until="2030-02-04")
 
     assert read_notes(phone, poll.path) == [overlap("21 Jan and 4 Feb")]
     assert re.findall('"chip conflict">(.*?)<', phone.get("/start").text) == [f"{MARK} on 21 Jan"] * 2
 
 
 def test_dates_are_those_of_her_browser(poll, phone):
-    poll.schedule(**at("09:00", "10:15"))
-    phone.cookies["w2meet_zone"] = "Pacific/Honolulu"
+    poll.schedule_anyway(**at("10:00", "11:00"))
+    phone.cookies["w2meet_zone"] = "Pacific/Pago_Pago"
 
     assert read_notes(phone, poll.path) == [unreserved("6 Jan")]
 
@@ -236,7 +224,7 @@ def test_dates_are_those_of_her_browser(poll, phone):
 def test_meetings_that_only_touch_do_not_overlap(poll, phone, book, slot):
     book(**slot, buffer=15, if_free=False)
 
-    poll.schedule()
+    poll.schedule_anyway()
 
     assert read_notes(phone, poll.path) == list_marked_titles(phone) == []
 
@@ -245,13 +233,13 @@ def test_synced_calendar_is_no_overlap(api_request, poll, dora, phone):
     busy = {"kind": "busy", "intervals": [at("08:30", "09:30")]}
     assert api_request("PUT", f"/users/{DORA}/calendars/work", dora, busy).status_code < 300
 
-    poll.schedule()
+    poll.schedule_anyway()
 
     assert read_notes(phone, poll.path) == list_marked_titles(phone) == []
 
 
 def test_hold_of_a_booking_in_progress_is_no_overlap(poll, create_poll, phone):
-    poll.schedule()
+    poll.schedule_anyway()
     other, seen = create_poll(), []
 
     def commit(_token):
@@ -268,16 +256,16 @@ def test_whole_day_is_compared_in_her_time_zone(api_request, create_poll, dora, 
     poll = create_poll(free="2030-01-07.24", **ALL_DAY)
     book(**at("16:00", "17:00"), if_free=False)  # on 8 January in Tokyo
 
-    poll.schedule(**whole_day(7))
+    poll.schedule_anyway(**whole_day(7))
     assert read_notes(phone, poll.path) == list_marked_titles(phone) == []
-    poll.schedule(**whole_day(8))
+    poll.schedule_anyway(**whole_day(8))
     assert read_notes(phone, poll.path) == [overlap("8 Jan"), unreserved("8 Jan")]
 
 
 def test_whole_days_in_a_row_stay_reserved_and_apart_after_she_moves(api_request, create_poll, dora, phone):
     polls = {day: create_poll(free=f"2030-01-{day:02}.24", **ALL_DAY) for day in (7, 8)}
     for day, poll in polls.items():
-        poll.schedule(**whole_day(day))
+        poll.schedule_anyway(**whole_day(day))
 
     api_request("PATCH", f"/users/{DORA}", dora, {"timezone": "Asia/Tokyo"})
 
@@ -289,7 +277,7 @@ def test_whole_day_across_the_date_line_does_not_overlap_the_day_before(api_requ
     poll = create_poll(free="2030-01-08.24", timezone="Pacific/Pago_Pago", **ALL_DAY)
     book(**at("00:00", "01:00"), if_free=False)  # on 7 January in Auckland
 
-    poll.schedule(start="2030-01-08T11:00:00Z", end="2030-01-09T11:00:00Z")
+    poll.schedule_anyway(start="2030-01-08T11:00:00Z", end="2030-01-09T11:00:00Z")
 
     assert read_notes(phone, poll.path) == list_marked_titles(phone) == []
 
@@ -298,7 +286,7 @@ def test_second_response_of_hers_reserves_without_an_overlap(poll, root, laptop,
     poll.call("PUT", "/people/Zed", {"email": DORA}, root)
 
     for slot in (SLOT, at("11:00", "12:00")):
-        poll.schedule(**slot)
+        poll.schedule_anyway(**slot)
         assert read_notes(laptop, poll.path) == read_notes(phone, poll.path) == list_marked_titles(phone) == []
 
 
@@ -307,7 +295,7 @@ def test_owner_that_1_19_has_stored_is_told_that_nothing_is_reserved(poll, phone
         poll.id, lambda old: old.with_participant("Dora", replace(old.get_participant("Dora"), owner_email=""))
     )
 
-    poll.schedule()
+    poll.schedule_anyway()
 
     assert read_notes(phone, poll.path) == [unreserved()]
 
@@ -316,10 +304,10 @@ def test_organizer_is_told_of_her_own_hours_only(poll, ann):
     browser = open_browser(token=ann)
     save(browser, poll.path, free="monday.10")
 
-    poll.schedule()
+    poll.schedule_anyway()
     assert read_notes(browser, poll.path) == [unreserved(otherwise="")]
     assert read_notes(browser, f"{poll.path}?person=Dora") == []
-    poll.schedule(**at("10:00", "11:00"))
+    poll.schedule_anyway(**at("10:00", "11:00"))
     assert read_notes(browser, poll.path) == []
 
 
@@ -328,8 +316,8 @@ def test_no_other_visitor_learns_anything(poll, phone, *, ann, bob, root, dora, 
     store.update(
         poll.id, lambda old: old.with_participant("Dora", replace(old.get_participant("Dora"), notification_email=DORA))
     )
-    book()
-    poll.schedule(**at("09:00", "10:15"), **SERIES)
+    book(**at("10:00", "11:00"))
+    poll.schedule_anyway(**at("10:00", "11:00"), **SERIES)
     assert len(read_notes(phone, poll.path)) == 2
     settings.CALENDAR_KEYS = [Fernet.generate_key().decode()]
     hers, email_link = f"{poll.path}?person=Dora", f"{poll.path}/mail?stop={make_unsubscribe_token(poll.id, DORA)}"

@@ -207,7 +207,7 @@ def test_time_is_shown_in_the_time_zone_of_the_response(
     key = api_request("PUT", f"{lunch.path}/people/Ben", {"email": "ben@example.org"}).json()["key"]
     subscribe(lunch, key, "home@example.org")
     subscribe(lunch, lunch.key, "ann@example.org")
-    api_request("PUT", f"{lunch.path}/slot", NOON, lunch.key)
+    api_request("PUT", f"{lunch.path}/slot", NOON | {"if_free": False}, lunch.key)
 
     assert {message["To"]: text.splitlines()[2] for message, text in receive_emails()} == {
         "nia@example.org": "Tue 8 Jan, 06:00 to 07:00 (America/New_York)",

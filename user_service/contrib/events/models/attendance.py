@@ -3,11 +3,11 @@
 from datetime import date
 from zoneinfo import ZoneInfo
 
-from common.domain.intervals import Intervals, clip, intersect, iter_whole_days, merge, subtract
+from common.domain.intervals import Intervals, clip, iter_whole_days, merge, subtract
 from common.domain.timezones import DAY_MINUTES, get_timezone
 from user_service.contrib.events.models.event import Event
 from user_service.contrib.events.models.participant import Participant
-from user_service.contrib.events.models.times import hours_to_intervals
+from user_service.contrib.events.models.times import Slot, hours_to_intervals
 
 # How far a participant's local day can reach beyond the window of an all-day event: the length of a day plus up to
 # 26 hours between UTC offsets, rounded up to whole days.
@@ -15,14 +15,32 @@ _ALL_DAY_MARGIN = 3 * DAY_MINUTES
 
 
 def compute_missed_dates(event: Event, participant: Participant) -> set[date]:
-    """Return the dates that a participant has declined, and those whose meeting has time they saw and did not mark."""
+    """Return the dates that a participant has declined, and those of whose meeting nothing is reserved for them."""
     missed = set(participant.absences if event.series else ())
+    if unreserved := merge([*get_unreserved_time(event, participant), *compute_unmarked_meetings(event, participant)]):
+        missed.update(day for day, slot in event.meetings_by_date.items() if not subtract([slot], unreserved))
+    return missed
+
+
+def compute_reserved_time(event: Event, participant: Participant) -> Intervals:
+    """Return the time that the event takes from the owner of a response, in the event's time zone."""
+    meetings = event.without_meetings(compute_missed_dates(event, participant)).meetings
+    return subtract(meetings, get_unreserved_time(event, participant))
+
+
+def get_unreserved_time(event: Event, participant: Participant) -> Intervals:
+    """Return `Participant.unreserved`, also as new rules of the time zone have shifted it."""
+    return merge([*participant.unreserved, *map(event.shift_slot, participant.unreserved)])
+
+
+def compute_unmarked_meetings(event: Event, participant: Participant) -> list[Slot]:
+    """Return the meetings that overlap hours which a participant was asked about, and of which they marked nothing."""
     if participant.is_user or event.poll is None or not (meetings := event.meetings):
-        return missed
+        return []
     (start, _), (_, end) = meetings[0], meetings[-1]
     seen = hours_to_intervals(*participant.resolve_seen_hours(event.poll), start, end)
-    unmarked = subtract(intersect(meetings, seen), compute_marked_intervals(event, participant, start, end))
-    return missed | {day for day, slot in event.meetings_by_date.items() if clip(unmarked, *slot)}
+    marked = compute_marked_intervals(event, participant, start, end)
+    return [slot for slot in meetings if clip(seen, *slot) and not clip(marked, *slot)]
 
 
 def compute_marked_intervals(event: Event, participant: Participant, start: int, end: int) -> Intervals:

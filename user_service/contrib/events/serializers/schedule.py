@@ -19,7 +19,6 @@ from common.domain.timezones import to_epoch_minutes
 from common.domain.window import MAX_SERIES_DAYS
 from user_service.contrib.events.fields import ParticipantSelectionField
 from user_service.contrib.events.models import MAX_PARTICIPANTS, Event, Series, Slot
-from user_service.contrib.events.services.validation import SERIES_NOT_CHECKED_MESSAGE
 from user_service.fields import DateField
 
 _MAX_SLOT_LENGTH = timedelta(hours=25)  # the day on which DST ends
@@ -27,15 +26,15 @@ _MAX_SLOT_LENGTH = timedelta(hours=25)  # the day on which DST ends
 
 def _parse_selection(text: str) -> Any:
     names = [line.strip() for line in text.splitlines() if line.strip()]
-    return True if names == ["true"] else names or empty
+    return names == ["true"] if names in (["true"], ["false"]) else names or empty
 
 
 _SELECTION_TEXT = TextFormat(
     label="If free",
-    help_text="Only schedule the event if these participants are free: one name per line, or `true` for the required "
-    "participants. Empty means that this is not checked.",
+    help_text="Only schedule the event if these participants are free: one name per line, or `true` for all whom it "
+    "needs. Empty means the users whom it needs. `false` reserves the time even if it is taken.",
     parse=_parse_selection,
-    format=lambda selection: "true" if selection is True else "\n".join(selection),
+    format=lambda selection: str(selection).lower() if isinstance(selection, bool) else "\n".join(selection),
 )
 
 
@@ -79,10 +78,9 @@ class ScheduleSerializer(SlotSerializer, SeriesFieldsSerializer):
     if_free = ParticipantSelectionField(
         required=False,
         max_length=MAX_PARTICIPANTS,
-        help_text="Only schedule the event if these participants are free: their names, or `true` for the required "
-        "participants, which are all of them unless the event names some. A response that follows a user's week is "
-        "checked against that user's availability, calendars and meetings. For any other, only its own hours count. "
-        "By default, nobody is checked.",
+        help_text="Who has to be free: names of participants, or `true` for all whom the poll needs. By default, these "
+        "are only the users among them. The time of any other user who is not free is not reserved. `false` checks "
+        "nobody, and reserves the time even if it is taken.",
         style={"text_format": _SELECTION_TEXT},
     )
     buffer = BufferField()
@@ -96,12 +94,7 @@ class ScheduleSerializer(SlotSerializer, SeriesFieldsSerializer):
         if attrs["end"] <= now and not is_ongoing_series and not self._is_sent_back(attrs):
             raise ValidationError({"end": gettext("This time has passed.")}, code="past")
 
-        conflict_check_fields = ["if_free"] if "if_free" in attrs else []
-        if attrs["buffer"]:
-            conflict_check_fields.append("buffer")
-        if conflict_check_fields and "repeat" in attrs:
-            raise ValidationError(dict.fromkeys(conflict_check_fields, SERIES_NOT_CHECKED_MESSAGE), code="one_of")
-        if attrs["buffer"] and "if_free" not in attrs:
+        if attrs["buffer"] and attrs.get("if_free", False) is False:
             raise ValidationError(
                 {"buffer": "A buffer only applies with if_free. Send if_free as well."}, code="one_of"
             )

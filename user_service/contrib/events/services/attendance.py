@@ -2,6 +2,7 @@
 
 from dataclasses import replace
 from datetime import date, datetime
+from functools import partial
 
 from django.utils import timezone
 from django.utils.translation import gettext
@@ -15,6 +16,7 @@ from user_service.contrib.events.models.changes import Conflicts, Gains, IfBusy
 from user_service.contrib.events.permissions import Credentials, RateLimit, owns_email
 from user_service.contrib.events.services.availability import get_gain_conflicts, get_seen_intervals
 from user_service.contrib.events.services.changes import change_meeting
+from user_service.contrib.events.services.double_booking import find_double_bookings
 from user_service.services.sharing import is_visible
 from user_service.store import availability
 
@@ -43,7 +45,7 @@ def set_absence(event_id: str, name: str, day: date, credentials: Credentials, *
         return changes.decline_date(aggregate, participant, day, timezone.now())
 
     credentials.check_rate_limit(RateLimit.UPDATE)
-    change_meeting(event_id, edit, IfBusy.REJECT, get_gains=_get_seen_gains)
+    change_meeting(event_id, edit, IfBusy.REJECT, find_conflicts=partial(_find_undo_conflicts, credentials))
 
 
 def undo_decline(event_id: str, name: str, credentials: Credentials) -> None:
@@ -69,7 +71,7 @@ def undo_decline(event_id: str, name: str, credentials: Credentials) -> None:
         return changes.undo_decline(aggregate, participant)
 
     credentials.check_rate_limit(RateLimit.UPDATE)
-    change_meeting(event_id, edit, IfBusy.DECLINE, get_gains=_get_seen_gains)
+    change_meeting(event_id, edit, IfBusy.DECLINE, find_conflicts=partial(_find_undo_conflicts, credentials))
 
 
 def check_can_decline(event: Event, participant: Participant, credentials: Credentials) -> None:
@@ -97,13 +99,22 @@ def get_attendee_conflicts(aggregate: EventAggregate, credentials: Credentials, 
     return get_gain_conflicts(aggregate, participants, visible_gains)
 
 
-def get_busy_absences(aggregate: EventAggregate, participant: Participant) -> list[Slot]:
+def get_busy_absences(aggregate: EventAggregate, participant: Participant, credentials: Credentials) -> list[Slot]:
     """Return the upcoming dates of a series that a user has declined, and that `set_absence` would not accept again."""
     if not participant.absences:
         return []
     accepted = aggregate.with_participant(participant.name, replace(participant, absences=()))
-    gains = _get_seen_gains(aggregate, accepted, timezone.now())
-    return get_gain_conflicts(aggregate, dict.fromkeys(gains, participant), gains).get(participant.name, [])
+    gains = changes.get_gains(aggregate, accepted, timezone.now())
+    return list(_find_undo_conflicts(credentials, aggregate, accepted, gains).get(participant.name, ()))
+
+
+def _find_undo_conflicts(credentials: Credentials, old: EventAggregate, new: EventAggregate, gains: Gains) -> Conflicts:
+    seen_gains = _filter_seen(new, gains, timezone.now())
+    conflicts = get_gain_conflicts(old, {name: new.get_participant(name) for name in seen_gains}, seen_gains)
+    if new.event.rules.takes_responses:
+        for name, slots in find_double_bookings(credentials, old, new, gains).items():
+            conflicts[name] = sorted({*conflicts.get(name, ()), *slots})
+    return conflicts
 
 
 def _get_visible_users(aggregate: EventAggregate, credentials: Credentials) -> list[Participant]:
@@ -118,10 +129,6 @@ def _get_visible_users(aggregate: EventAggregate, credentials: Credentials) -> l
         availabilities, _ = availability.get_availabilities([participant.email for participant in users])
         visible_emails = {user.email for user in availabilities if is_visible(caller, user)}
     return [participant for participant in users if participant.email in visible_emails]
-
-
-def _get_seen_gains(old: EventAggregate, new: EventAggregate, now: datetime) -> Gains:
-    return _filter_seen(new, changes.get_gains(old, new, now), now)
 
 
 def _filter_seen(aggregate: EventAggregate, gains: Gains, now: datetime) -> Gains:

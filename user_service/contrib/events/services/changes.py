@@ -14,6 +14,7 @@ from user_service.contrib.events.exceptions import LeaseLost, NotFree, Reservati
 from user_service.contrib.events.identifiers import normalize_name
 from user_service.contrib.events.models import EventAggregate, Slot, changes
 from user_service.contrib.events.models.changes import Conflicts, Gains, IfBusy, Outcome
+from user_service.contrib.events.models.reserving import with_unreserved_time
 from user_service.contrib.events.services.availability import get_gain_conflicts
 from user_service.contrib.events.services.reasons import explain_conflicts, explain_unread_time
 from user_service.contrib.events.services.reservations import hold_reservations, sync_reservations
@@ -24,47 +25,51 @@ MAX_BACKOFF_SECONDS = 0.2
 Edit = Callable[[EventAggregate], EventAggregate]
 # Receives the aggregate before and after an edit, and the current time. Returns what to check.
 GetGains = Callable[[EventAggregate, EventAggregate, datetime], Gains]
+# Receives the aggregate before and after an edit, and what to check. Returns who is not free.
+FindConflicts = Callable[[EventAggregate, EventAggregate, Gains], Conflicts]
 
 
-def change_meeting(
+def change_meeting(  # noqa: PLR0913
     event_id: str,
     edit: Edit,
     if_busy: IfBusy,
     *,
     get_gains: GetGains = changes.get_gains,
+    find_conflicts: FindConflicts | None = None,
+    get_blocking: Callable[[EventAggregate, Conflicts], Conflicts] = lambda _aggregate, busy: busy,
     default: EventAggregate | None = None,
     ignored_booking: EventAggregate | None = None,
 ) -> EventAggregate:
     """Like `store.update`, but `if_busy` decides about those who are busy in the time that the edit takes from them.
 
     `edit` is called several times. Reservations of `ignored_booking`, such as a series from which one date is moved,
-    are not conflicts.
+    are not conflicts. A poll can do without those whom `get_blocking` omits, and does not reserve that time for them.
 
     Raises:
         NotFree: A participant blocks the change. Nothing was saved.
         TooManyEventChanges: Every attempt conflicted with another request.
     """
     if if_busy is IfBusy.BOOK:
-        return _sync(store.update(event_id, edit, default=default))
+        return _sync(store.update(event_id, partial(_edit_unchecked, edit), default=default))
     now = timezone.now()
+    find_conflicts = find_conflicts or partial(_find_conflicts, ignored_booking=ignored_booking)
 
     def edit_as_checked(gains: Gains, busy: Conflicts, old: EventAggregate) -> EventAggregate:
         """Repeat the edit on the latest revision, and make sure that the check still applies to it."""
         new = edit(old)
         if get_gains(old, new, now) != gains:
             raise ReservationConflict
-        outcome = changes.resolve(old, new, busy, if_busy, now)
+        outcome = changes.resolve(old, new, get_blocking(new, busy), if_busy, now)
         if outcome.blocking:
             raise ReservationConflict
-        return outcome.aggregate
+        return with_unreserved_time(old.event, outcome.aggregate, gains, busy)
 
     for _ in range(MAX_ATTEMPTS):
         old = store.get(event_id, default)
         new = edit(old)
         gains = get_gains(old, new, now)
-        find_conflicts = partial(_find_conflicts, old, new, ignored_booking=ignored_booking)
-        busy = find_conflicts(gains)
-        outcome = changes.resolve(old, new, busy, if_busy, now)
+        busy = find_conflicts(old, new, gains)
+        outcome = changes.resolve(old, new, get_blocking(new, busy), if_busy, now)
         if outcome.blocking and new.event.api_booking:  # its callers may read the availability of every attendee
             because = explain_conflicts(outcome.blocking, gains, now)
             raise _build_not_free_error(new, outcome.blocking, because=because)
@@ -74,7 +79,7 @@ def change_meeting(
         commit = partial(store.update, event_id, partial(edit_as_checked, gains, busy), default=default)
         try:
             if held_slots := _get_slots_by_email(new, free):
-                return hold_reservations(event_id, held_slots, partial(find_conflicts, free), commit)
+                return hold_reservations(event_id, held_slots, partial(find_conflicts, old, new, free), commit)
             return _sync(commit())
         except (LeaseLost, ReservationConflict):
             time.sleep(random.uniform(0, MAX_BACKOFF_SECONDS))  # noqa: S311
@@ -100,6 +105,11 @@ def _find_conflicts(
     return get_gain_conflicts(old, {name: new.get_participant(name) for name in gains}, gains, ignored_booking)
 
 
+def _edit_unchecked(edit: Edit, old: EventAggregate) -> EventAggregate:
+    new = edit(old)
+    return with_unreserved_time(new.event, new, gains={}, busy={})  # forgets time that the meeting has left
+
+
 def _sync(aggregate: EventAggregate) -> EventAggregate:
     sync_reservations(aggregate.event.id)
     return aggregate
@@ -114,12 +124,12 @@ def _without_conflicts(gains: Gains, busy: Conflicts) -> Gains:
 
 
 def _get_slots_by_email(aggregate: EventAggregate, gains: Gains) -> dict[str, list[Slot]]:
-    """Return the meetings with a gain, for each participant who is a user."""
+    """Return the meetings with a gain, for each user whose time a response reserves."""
     slots: dict[str, set[Slot]] = {}  # a user can have responded under two names
     for name, own_gains in gains.items():
         participant = aggregate.get_participant(name)
-        if participant and participant.is_user:
-            slots.setdefault(participant.email, set()).update(gain.slot for gain in own_gains)
+        if participant and (owner := participant.owner) and owner.email:
+            slots.setdefault(owner.email, set()).update(gain.slot for gain in own_gains)
     return {email: sorted(own_slots) for email, own_slots in slots.items()}
 
 
@@ -129,7 +139,10 @@ def _build_not_free_error(aggregate: EventAggregate, conflicts: Conflicts, **ext
         dates = {slot: day.isoformat() for day, slot in event.meetings_by_date.items()}
         extra["absences"] = {name: [dates[slot] for slot in slots] for name, slots in conflicts.items()}
     notes = explain_unread_time(aggregate, conflicts)
-    error = NotFree(" ".join([_format_not_free(aggregate, names), *notes]), people=names, **extra)
+    sentences = [_format_not_free(aggregate, names), *notes]
+    if event.rules.takes_responses and all(map(aggregate.get_participant, names)):
+        sentences.append('To go ahead anyway, send "if_free": false.')
+    error = NotFree(" ".join(sentences), people=names, **extra)
     error.has_unread_time = bool(notes)
     return error
 

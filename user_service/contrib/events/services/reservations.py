@@ -149,6 +149,17 @@ def get_reserved_starts(emails: Sequence[str], start: int, end: int) -> dict[str
     return starts
 
 
+def get_other_reservations(event_id: str, emails: Sequence[str], start: int, end: int) -> dict[str, Intervals]:
+    """Return the time in a window that other events have reserved or hold, for those of these users who have any."""
+    start = max(start, current_minute())
+    taken = {}
+    for email, calendar in calendar_store.get_reservations_calendars(emails).items():
+        others = [each for each in decode_reservations(calendar.reservations) if each.event_id != event_id]
+        if slots := merge(each.slot for each in others if each.start < end and each.end > start):
+            taken[email] = slots
+    return taken
+
+
 def get_reserved_events(emails: Sequence[str], start: int, end: int) -> dict[str, int]:
     """Like `get_reserved_starts`, but with only the first start of each event."""
     return {event_id: min(starts) for event_id, starts in get_reserved_starts(emails, start, end).items()}
@@ -208,7 +219,10 @@ def _write_reservations(lease: Lease, emails: Sequence[str], held_slots: Mapping
         if lease.aggregate:
             reservations += _build_scheduled_reservations(lease.aggregate, user, calendars, own, now)
         reservations = [reservation for reservation in reservations if reservation.end > oldest_end]
-        reservations += _build_reservations(lease.event_id, held_slots.get(user.email, ()), ReservationState.HELD)
+        held = held_slots.get(user.email, ())
+        if lease.aggregate:
+            held = [lease.aggregate.event.localize_slot(slot, user.timezone) for slot in held]
+        reservations += _build_reservations(lease.event_id, held, ReservationState.HELD)
         if not reservations:
             return None
         busy = merge(reservation.slot for reservation in reservations if reservation.end > now)

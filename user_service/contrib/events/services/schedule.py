@@ -1,10 +1,8 @@
 """Schedule an event, move it, and skip or restore the dates of its series."""
 
-from collections.abc import Collection, Sequence
+from collections.abc import Collection
 from dataclasses import replace
 from datetime import date, datetime
-from functools import partial
-from typing import Literal
 
 from django.utils import timezone
 from django.utils.translation import gettext
@@ -13,18 +11,16 @@ from common.api.exceptions import Conflict, InvalidRequest
 from user_service.contrib.events import store
 from user_service.contrib.events.models import Event, EventAggregate, Series, Slot, changes
 from user_service.contrib.events.models.changes import Gains, IfBusy
+from user_service.contrib.events.models.reserving import Needs, with_all_time_reserved
 from user_service.contrib.events.permissions import Credentials
 from user_service.contrib.events.services.attendance import check_can_decline
 from user_service.contrib.events.services.booking import build_rescheduled_booking
-from user_service.contrib.events.services.changes import change_meeting
+from user_service.contrib.events.services.changes import Edit, change_meeting
 from user_service.contrib.events.services.validation import (
     check_within_hours,
     validate_schedule_change,
     validate_series,
 )
-
-# The names of participants, or True for all required participants.
-ParticipantSelection = Sequence[str] | Literal[True]
 
 
 def schedule_event(
@@ -32,19 +28,17 @@ def schedule_event(
     slot: Slot | None,
     credentials: Credentials,
     series: Series | None = None,
-    if_free: ParticipantSelection | None = None,
-    buffer: int = 0,
+    needs: Needs | None = None,
 ) -> EventAggregate:
     """Schedule a poll, which reserves the time of its users. If `slot` is None, reopen it.
 
-    The participants in `if_free` have to be free, including `buffer` minutes before and after. A booking ignores both
-    arguments: see `reschedule_booking`.
+    Without `needs`, nobody is checked, and all time is reserved. A booking ignores it: see `reschedule_booking`.
 
     Raises:
         UnknownEvent: There is no such event.
         KeyRequired, PermissionDenied, PreconditionFailed: See `Credentials.check_can_change`.
         ValidationError: The event cannot have this series.
-        OutsideHours: `if_free` is given, and the slot is not within the hours of the event.
+        OutsideHours: `Needs.if_free` is given, and the slot is not within the hours of the event.
         NotFree: A participant who has to be free is not.
     """
     if store.get(event_id).event.rules.needs_everyone:
@@ -52,13 +46,13 @@ def schedule_event(
 
     def edit(aggregate: EventAggregate) -> EventAggregate:
         new = build_rescheduled(aggregate, slot, series, credentials)
-        if if_free is not None:
+        if needs is None:
+            return with_all_time_reserved(new)
+        if needs.if_free is not None:
             check_within_hours(new.event)
         return new
 
-    if if_free is None:
-        return change_meeting(event_id, edit, IfBusy.BOOK)
-    return change_meeting(event_id, edit, IfBusy.REJECT, get_gains=partial(_get_selected_gains, if_free, buffer))
+    return _change_poll(event_id, edit, needs)
 
 
 def reschedule_booking(
@@ -111,15 +105,16 @@ def restore_date(event_id: str, day: date, credentials: Credentials, *, despite_
         return _build_with_schedule(aggregate, changes.with_restored_date(aggregate.event, day), credentials)
 
     def get_gains(old: EventAggregate, new: EventAggregate, now: datetime) -> Gains:
-        checked = new.required_participants
-        if despite_conflicts:
-            checked = [
-                other for other in checked if new.event.rules.needs_everyone and not new.event.is_organized_by(other)
-            ]
         gains = changes.get_gains(old, new, now)
+        checked = list(new.participants.values())
+        if despite_conflicts:
+            checked = [other for other in checked if not new.event.is_organized_by(other)]
         return {other.name: gains[other.name] for other in checked if other.name in gains}
 
-    change_meeting(event_id, edit, IfBusy.DECLINE if despite_conflicts else IfBusy.REJECT, get_gains=get_gains)
+    if store.get(event_id).event.rules.needs_everyone:
+        change_meeting(event_id, edit, IfBusy.DECLINE if despite_conflicts else IfBusy.REJECT, get_gains=get_gains)
+    else:
+        _change_poll(event_id, edit, None if despite_conflicts else Needs(if_free=True))
 
 
 def build_rescheduled(
@@ -153,16 +148,7 @@ def _build_with_schedule(aggregate: EventAggregate, event: Event, credentials: C
     return changes.reschedule(aggregate, event, timezone.now())
 
 
-def _get_selected_gains(
-    selection: ParticipantSelection, buffer: int, old: EventAggregate, new: EventAggregate, now: datetime
-) -> Gains:
-    """Return the gains of these participants, by the names as given. Someone who has not responded is never free."""
-    if old.event.meetings == new.event.meetings:  # a retry, whose `buffer` the poll has not stored
-        return {}
-    names = [participant.name for participant in new.required_participants] if selection is True else selection
-    gains = changes.get_gains(old, new, now, buffer)
-    selected = {}
-    for name in names:
-        participant = new.get_participant(name)
-        selected[name] = gains.get(participant.name, ()) if participant else changes.compute_gains(new.event.meetings)
-    return selected
+def _change_poll(event_id: str, edit: Edit, needs: Needs | None) -> EventAggregate:
+    if needs is None:
+        return change_meeting(event_id, edit, IfBusy.BOOK)
+    return change_meeting(event_id, edit, IfBusy.REJECT, get_gains=needs.get_gains, get_blocking=needs.get_blocking)

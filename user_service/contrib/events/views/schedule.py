@@ -12,6 +12,7 @@ from common.api.schema import with_etag
 from user_service.contrib.events import store
 from user_service.contrib.events.authentication import get_credentials
 from user_service.contrib.events.formatting import format_api_slot
+from user_service.contrib.events.models.reserving import Needs
 from user_service.contrib.events.serializers import examples
 from user_service.contrib.events.serializers.events import EventSerializer
 from user_service.contrib.events.serializers.schedule import ScheduleSerializer, SeriesSerializer, to_series, to_slot
@@ -55,8 +56,8 @@ class ScheduleView(OrganizerView):
         """Schedule an event.
 
         Needs the organizer's key. The event then accepts no more responses, and participants who are users are busy at
-        this time in all other events and queries. `repeat` schedules a series. With `if_free`, the response is a 409
-        if participants are no longer free, with their names in `people`.
+        this time in all other events and queries. `repeat` schedules a series. The response is a 409 if a user whom the
+        poll needs is not free, or a participant whom `if_free` covers. Their names are in `people`.
 
         A meeting that was booked in the browser ignores `if_free` and `buffer`, and so do its moved dates. All its
         attendees are checked for the time that it gains, with the buffer that it was booked with.
@@ -68,7 +69,9 @@ class ScheduleView(OrganizerView):
         if self.moved_date_reference:
             aggregate = reschedule_moved_date(self.moved_date_reference, slot, series, credentials)
         else:
-            aggregate = schedule_event(event_id, slot, credentials, series, attrs.get("if_free"), attrs["buffer"])
+            if_free = attrs.get("if_free")
+            needs = None if if_free is False else Needs(if_free, attrs["buffer"])
+            aggregate = schedule_event(event_id, slot, credentials, series, needs)
         return self.render_event(aggregate)
 
     @extend_schema(operation_id="drop_slot", responses={200: EventSerializer})

@@ -104,7 +104,7 @@ def build_date_list(
     meetings, moved_starts = event.meetings_by_date, get_moved_starts(event)
     busy_slots = set()
     if visitor and conflicts is not None:
-        busy_slots = {*conflicts.get(visitor.name, ()), *get_busy_absences(aggregate, visitor)}
+        busy_slots = {*conflicts.get(visitor.name, ()), *get_busy_absences(aggregate, visitor, credentials)}
     conflicts_of_others = {other.name: conflicts.get(other.name, ()) for other in others} if conflicts else {}
 
     occurrences, has_several_regular_dates = event.all_occurrences, len(event.regular.meetings) > 1

@@ -1,14 +1,16 @@
-"""The notice on what marked hours reserve once the poll is scheduled."""
+"""The notice on what a response reserves once its poll is scheduled."""
 
 from collections.abc import Sequence
 from datetime import datetime
 from typing import NamedTuple
 from zoneinfo import ZoneInfo
 
+from common.domain.intervals import clip, merge, subtract
 from common.domain.timezones import to_local
 from common.web.formatting import format_date
 from user_service.contrib.events.formatting import format_truncated_list
 from user_service.contrib.events.models import EventAggregate, Participant, Slot
+from user_service.contrib.events.models.attendance import compute_reserved_time
 from user_service.contrib.events.models.changes import get_attended_meetings
 from user_service.contrib.events.permissions import Credentials
 from user_service.contrib.events.services.meetings import get_logged_in_user
@@ -17,35 +19,50 @@ from user_service.contrib.pages.paths import calendars_path
 
 
 class ReservationNotice(NamedTuple):
-    """The formatted dates of a poll that overlap another meeting of the visitor, and those that are not reserved."""
+    """The formatted dates of a poll that overlap another meeting of the visitor, and those not reserved in full."""
 
     overlapping_dates: str
     unreserved_dates: str
+    partly_reserved_dates: str
     calendars_path: str
 
 
 def build_reservation_notice(
     aggregate: EventAggregate, participant: Participant | None, credentials: Credentials, tz: ZoneInfo, now: datetime
 ) -> ReservationNotice | None:
-    """Return the notice, if any, for the owner of the participant's hours.
+    """Return the notice, if any, for the owner of the participant's response.
 
-    It reveals the owner's other meetings, so it needs their login: the response's key is not enough.
+    For marked hours it reveals the owner's other meetings, so it needs their login: the response's key is not enough.
+    The page already shows the conflicts of a week.
     """
-    if participant is None or participant.is_user:
+    if participant is None or not (meetings := get_attended_meetings(aggregate, participant, now)):
         return None
-    meetings = get_attended_meetings(aggregate, participant, now)
-    is_owner = Credentials(caller=credentials.caller).is_participant(participant)
-    user = get_logged_in_user(credentials.caller) if meetings and is_owner else None
-    if user is None:
+    event = aggregate.event
+    if participant.is_user:
+        if not participant.unreserved:
+            return None
+        email, overlapping, reserved_time = participant.email, [], compute_reserved_time(event, participant)
+        local_slots = {meeting: meeting for meeting in meetings}
+    else:
+        is_owner = Credentials(caller=credentials.caller).is_participant(participant)
+        if (user := get_logged_in_user(credentials.caller) if is_owner else None) is None:
+            return None
+        email, reservations = user.email, get_user_reservations(user)
+        local_slots = {event.localize_slot(meeting, user.timezone): meeting for meeting in meetings}
+        overlapping = [local_slots[slot] for slot in reservations.find_overlapping(event, local_slots)]
+        reserved_time = merge(reservations.get_reserved_slots(event))
+
+    incomplete = {slot: meeting for slot, meeting in local_slots.items() if subtract([slot], reserved_time)}
+    if not (overlapping or incomplete):
         return None
-    event, reservations = aggregate.event, get_user_reservations(user)
-    by_local_slot = {event.localize_slot(meeting, user.timezone): meeting for meeting in meetings}
-    reserved = reservations.get_reserved_slots(event)
-    overlapping = [by_local_slot[slot] for slot in reservations.find_overlapping(event, by_local_slot)]
-    unreserved = [meeting for slot, meeting in by_local_slot.items() if slot not in reserved]
-    if not (overlapping or unreserved):
-        return None
-    return ReservationNotice(_format_dates(overlapping, tz), _format_dates(unreserved, tz), calendars_path(user.email))
+    partly_reserved = [meeting for slot, meeting in incomplete.items() if clip(reserved_time, *slot)]
+    unreserved = [meeting for meeting in incomplete.values() if meeting not in partly_reserved]
+    return ReservationNotice(
+        _format_dates(overlapping, tz),
+        _format_dates(unreserved, tz),
+        _format_dates(partly_reserved, tz),
+        calendars_path(email),
+    )
 
 
 def _format_dates(meetings: Sequence[Slot], tz: ZoneInfo) -> str:

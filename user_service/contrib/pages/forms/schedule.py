@@ -3,6 +3,7 @@
 Its input comes from several buttons, some of which a script renders, so it is not a Django form.
 """
 
+import json
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from datetime import date, datetime
@@ -18,17 +19,17 @@ from common.domain.timezones import compute_meeting_end, from_local
 from common.domain.window import FIRST_YEAR, LAST_YEAR, MAX_SERIES_DAYS
 from user_service.contrib.events.formatting import format_api_slot
 from user_service.contrib.events.models import MAX_PARTICIPANTS, Event, EventAggregate, Slot, changes
+from user_service.contrib.events.models.reserving import Needs
 from user_service.contrib.events.serializers.schedule import ScheduleSerializer, SlotSerializer, to_series, to_slot
-from user_service.contrib.events.services.schedule import ParticipantSelection
 from user_service.contrib.pages.local_times import to_event_until
 
 
 @dataclass(frozen=True, slots=True)
 class ScheduleRequest:
-    """The event with its new schedule, and the participants who have to be free then, or None for no check."""
+    """The event with its new schedule, and who has to be free then, or None for no check."""
 
     event: Event
-    if_free: ParticipantSelection | None
+    needs: Needs | None
 
 
 def parse_schedule_form(data: QueryDict, aggregate: EventAggregate, page_tz: ZoneInfo) -> ScheduleRequest:
@@ -36,7 +37,8 @@ def parse_schedule_form(data: QueryDict, aggregate: EventAggregate, page_tz: Zon
 
     - `drop` removes the scheduled time.
     - `slot` is a suggestion: its start, its end, and then the available participants or the skipped dates, all
-      separated by slashes. `known` lists the participants that the page showed. Any others have to be free too.
+      separated by slashes. `known` lists the participants that the page showed. Any others have to be free too. For a
+      series, `absences` is a JSON object with the dates that the page showed each participant to miss.
     - `begin` is a local time in `timezone` that the organizer typed.
 
     `until` is a date in `page_tz`. The skipped dates are in the event's time zone.
@@ -47,27 +49,24 @@ def parse_schedule_form(data: QueryDict, aggregate: EventAggregate, page_tz: Zon
     """
     event = aggregate.event
     if "drop" in data:
-        return ScheduleRequest(replace(event, slot=None, series=None), if_free=None)
+        return ScheduleRequest(replace(event, slot=None, series=None), needs=None)
 
     start, _, rest = data.get("slot", "").partition("/")
-    # The values after the end are participant names for a single meeting, and skipped dates for a series. They are
-    # passed as both `if_free` and `skipped`. That is harmless: for a series, entries of `if_free` that name no
-    # participant are ignored, and for a single meeting, `skipped` is ignored.
     end, *names_or_dates = rest.split("/", maxsplit=max(MAX_PARTICIPANTS, MAX_SERIES_DAYS))
-    if_free: ParticipantSelection
-    if start:
-        slot = _parse_suggested_time(start, end)
-        if_free = [*names_or_dates, *_get_unseen_names(data, aggregate)]
-    else:
-        slot = _parse_typed_time(data, event)
-        if_free = True  # all required participants
+    slot = _parse_suggested_time(start, end) if start else _parse_typed_time(data, event)
+    needs = Needs(if_free=True)
+    if start and not data.get("repeat"):
+        needs = Needs([*names_or_dates, *_get_unseen_names(data, aggregate)])
+    elif start and data.get("absences"):
+        names = [participant.name for participant in aggregate.participants.values()]
+        needs = Needs(names, known_absences=_parse_absences(data.get("absences", "")))
 
     series_data = _get_series_data(data, event, slot, page_tz, skipped=names_or_dates)
     serializer = ScheduleSerializer(data={**format_api_slot(slot, event.tz), **series_data})
     serializer.is_valid(raise_exception=True)
     values = serializer.validated_data
     requested = replace(event, slot=to_slot(values), series=to_series(values))
-    return ScheduleRequest(changes.carry_skipped_dates(event, requested, keeps_first_date=if_free is True), if_free)
+    return ScheduleRequest(changes.carry_skipped_dates(event, requested, keeps_first_date=not start), needs)
 
 
 def parse_series_date(text: str) -> date:
@@ -84,6 +83,13 @@ def _get_unseen_names(data: QueryDict, aggregate: EventAggregate) -> list[str]:
         return []
     seen_names = set(data.get("known", "").split("/"))
     return [participant.name for participant in aggregate.participants.values() if participant.name not in seen_names]
+
+
+def _parse_absences(text: str) -> dict[str, set[date]]:
+    try:
+        return {name: set(map(date.fromisoformat, days)) for name, days in json.loads(text).items()}
+    except (AttributeError, RecursionError, TypeError, ValueError):
+        raise InvalidRequest(gettext("Choose a day and a time.")) from None
 
 
 def parse_local_time(text: str, tz: ZoneInfo) -> int:

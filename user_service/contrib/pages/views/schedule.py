@@ -1,6 +1,6 @@
 """Schedule an event, and skip or restore the dates of its series."""
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from datetime import date
 from urllib.parse import urlencode
 from zoneinfo import ZoneInfo
@@ -17,17 +17,10 @@ from common.web.formatting import format_day, join_words
 from user_service.contrib.events import store as event_store
 from user_service.contrib.events.exceptions import NotFree, OutsideHours
 from user_service.contrib.events.formatting import format_meetings_value, format_schedule, format_truncated_list
-from user_service.contrib.events.models import Event, EventAggregate, Slot
-from user_service.contrib.events.models.changes import IfBusy, compute_dropped_meetings, keeps_upcoming_meetings
-from user_service.contrib.events.services.changes import preview_change
-from user_service.contrib.events.services.schedule import (
-    ParticipantSelection,
-    build_rescheduled,
-    restore_date,
-    schedule_event,
-    skip_date,
-)
-from user_service.contrib.events.services.validation import check_within_hours
+from user_service.contrib.events.models import Event, EventAggregate
+from user_service.contrib.events.models.changes import compute_dropped_meetings, keeps_upcoming_meetings
+from user_service.contrib.events.models.reserving import Needs
+from user_service.contrib.events.services.schedule import restore_date, schedule_event, skip_date
 from user_service.contrib.pages.authentication import get_credentials
 from user_service.contrib.pages.context.schedule import format_conflicts, format_dropped_meetings
 from user_service.contrib.pages.context.schedule_fields import get_typed_fields
@@ -68,18 +61,16 @@ class ScheduleView(ConfirmView):
         try:
             requested = parse_schedule_form(request.POST, aggregate, get_page_timezone(request, event))
             if event.rules.needs_everyone:  # the service then checks all attendees
-                return self._schedule(requested.event, if_free=None)
-            return self._schedule_poll(aggregate, requested.event, requested.if_free)
+                return self._schedule(requested.event, needs=None)
+            return self._schedule_poll(aggregate, requested.event, requested.needs)
         except ValidationError as exc:
             raise InvalidRequest(_format_errors(exc)) from None
 
-    def _schedule(self, new_event: Event, if_free: ParticipantSelection | None) -> HttpResponse:
-        schedule_event(new_event.id, new_event.slot, get_credentials(self.request), new_event.series, if_free)
+    def _schedule(self, new_event: Event, needs: Needs | None) -> HttpResponse:
+        schedule_event(new_event.id, new_event.slot, get_credentials(self.request), new_event.series, needs)
         return HttpResponseRedirect(event_path(new_event.id))
 
-    def _schedule_poll(
-        self, aggregate: EventAggregate, new_event: Event, if_free: ParticipantSelection | None
-    ) -> HttpResponse:
+    def _schedule_poll(self, aggregate: EventAggregate, new_event: Event, needs: Needs | None) -> HttpResponse:
         """Schedule the poll, or ask for confirmation if that replaces another time or causes conflicts."""
         event = aggregate.event
         if keeps_upcoming_meetings(event, new_event, timezone.now()):
@@ -89,35 +80,18 @@ class ScheduleView(ConfirmView):
         if current_schedule and not self.is_confirmed(current_schedule):
             return self.render_confirmation(self._build_reschedule_confirmation(aggregate, new_event, current_schedule))
 
-        if if_free is None or self.is_confirmed(_SCHEDULE_ANYWAY):
-            return self._schedule(new_event, if_free=None)
+        is_forced = self.is_confirmed(_SCHEDULE_ANYWAY) or self.is_confirmed(_get_series_action(new_event))
         try:
-            return self._schedule_if_free(aggregate, new_event, if_free)
+            return self._schedule(new_event, None if is_forced else needs)
         except NotFree as exc:
+            if new_event.series:
+                return self.render_confirmation(self._build_series_confirmation(new_event, exc.extra["absences"]))
             title, text = exc.page_message, gettext("%(time)s: schedule it anyway?")
         except OutsideHours:
             title = gettext("That’s outside the hours of this poll")
             text = gettext("You asked about other hours than %(time)s. Schedule it anyway?")
         text %= {"time": self._format_schedule(new_event)}
         return self.render_confirmation(_build_conflict_confirmation(self._get_form_url(), title, text))
-
-    def _schedule_if_free(
-        self, aggregate: EventAggregate, new_event: Event, if_free: ParticipantSelection
-    ) -> HttpResponse:
-        if not new_event.series:
-            return self._schedule(new_event, if_free)
-        new = build_rescheduled(aggregate, new_event.slot, new_event.series, get_credentials(self.request))
-        check_within_hours(new.event)
-        # The suggestion has already shown who else is missing.
-        needed_names = [
-            participant.name
-            for name, participant in new.participants.items()
-            if (participant in new.required_participants if if_free is True else participant.name in if_free)
-            or name in new_event.required_names
-        ]
-        if confirmation := self._get_series_confirmation(aggregate, new, needed_names):
-            return self.render_confirmation(confirmation)
-        return self._schedule(new_event, needed_names)
 
     def _toggle_date(self, event: Event) -> HttpResponse:
         """Skip or restore one date."""
@@ -136,36 +110,24 @@ class ScheduleView(ConfirmView):
             return self.render_confirmation(confirmation)
         return HttpResponseRedirect(series_date_path(event.id, day))
 
-    def _get_series_confirmation(
-        self, old: EventAggregate, new: EventAggregate, needed_names: Sequence[str]
-    ) -> Confirmation | None:
-        """Return a confirmation if a needed participant is not free on a date of the series, or if nobody is."""
-        new_event, conflicts = new.event, preview_change(old, new, IfBusy.REJECT).blocking
-
-        possible_meetings: list[Slot] = []
+    def _build_series_confirmation(self, new_event: Event, absences: Mapping[str, Sequence[str]]) -> Confirmation:
+        """`absences` has the ISO dates on which each needed participant is not free."""
+        possible_meetings = []
         days_by_blocking_names: dict[str, list[str]] = {}
-        for meeting in new_event.meetings:
-            absent_names = [name for name, slots in conflicts.items() if meeting in slots]
-            is_everyone_absent = len(absent_names) == len(new.participants)
-            blocking_names = (
-                absent_names if is_everyone_absent else [name for name in needed_names if name in absent_names]
-            )
-            if blocking_names:
-                start, _ = meeting
-                day = format_day(to_local(start, self.get_timezone(new_event)))
+        for series_date, meeting in new_event.meetings_by_date.items():
+            if blocking_names := [name for name, days in absences.items() if series_date.isoformat() in days]:
+                day = format_day(to_local(meeting[0], self.get_timezone(new_event)))
                 days_by_blocking_names.setdefault(format_truncated_list(blocking_names), []).append(day)
             else:
                 possible_meetings.append(meeting)
-        if not days_by_blocking_names:
-            return None
-
         lines = [
             gettext("Without %(names)s: %(dates)s") % {"names": names, "dates": format_truncated_list(days)}
             for names, days in days_by_blocking_names.items()
         ]
         alternative = format_meetings_value(new_event.occurrences, possible_meetings)
+        title, text = gettext("Not everyone can come then"), format_truncated_list(lines)
         return _build_conflict_confirmation(
-            self._get_form_url(), gettext("Not everyone can come then"), format_truncated_list(lines), alternative
+            self._get_form_url(), title, text, _get_series_action(new_event), alternative
         )
 
     def _build_reschedule_confirmation(self, aggregate: EventAggregate, new_event: Event, action: str) -> Confirmation:
@@ -224,9 +186,16 @@ def _build_restore_confirmation(event: Event, day: date, busy_names: Sequence[st
     )
 
 
-def _build_conflict_confirmation(form_url: str, title: str, text: str, alternative_slot: str = "") -> Confirmation:
+def _get_series_action(event: Event) -> str:
+    """Return the action that confirms exactly these dates. *Skip these dates* sends it too, and must force nothing."""
+    return f"{_SCHEDULE_ANYWAY} {format_meetings_value(event.occurrences, event.meetings)}"
+
+
+def _build_conflict_confirmation(
+    form_url: str, title: str, text: str, action: str = _SCHEDULE_ANYWAY, alternative_slot: str = ""
+) -> Confirmation:
     return Confirmation(
-        action=_SCHEDULE_ANYWAY,
+        action=action,
         title=title,
         text=text,
         confirm_label=gettext("Schedule anyway"),

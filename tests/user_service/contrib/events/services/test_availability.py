@@ -174,14 +174,14 @@ def test_scheduled_time_is_busy_in_all_other_events(api_request: Any, create_eve
         assert api_request("PUT", f"{event.path}/people/Ann", {"email": ann["email"]}).status_code == 201
     slot = {"start": "2030-01-07T10:00:00+01:00", "end": "2030-01-07T11:00:00+01:00"}
 
-    assert api_request("PUT", f"{scheduled.path}/slot", slot, scheduled.key).status_code == 200
+    assert api_request("PUT", f"{scheduled.path}/slot", slot | {"if_free": False}, scheduled.key).status_code == 200
 
     assert _utc(*_query(api_request, other)["busy"]["Ann"]) == [("07 09:00", "07 10:00")]
     assert _query(api_request, scheduled)["busy"]["Ann"] == []
     (calendar,) = api_request("GET", f"/users/{ann['email']}/calendars").json()["calendars"]
     assert (calendar["name"], calendar["kind"], calendar["busy_count"]) == ("w2meet-events", "busy", 1)
 
-    assert api_request("PUT", f"{other.path}/slot", slot, other.key).status_code == 200
+    assert api_request("PUT", f"{other.path}/slot", slot | {"if_free": False}, other.key).status_code == 200
     assert api_request("DELETE", f"{scheduled.path}/slot", key=scheduled.key).status_code == 200
     assert _utc(*_query(api_request, scheduled)["busy"]["Ann"]) == [("07 09:00", "07 10:00")]
     assert api_request("DELETE", other.path, key=other.key).status_code == 204

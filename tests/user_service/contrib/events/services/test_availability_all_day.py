@@ -171,7 +171,7 @@ def test_all_day_meeting_follows_its_user_to_a_new_time_zone(
         event = create_event(**WEEKEND | {"dates": [day]})
         assert api_request("PUT", f"{event.path}/people/Lia", {"email": email}).status_code == 201
         slot = {"start": f"{day}T00:00:00+01:00", "end": f"{next_day}T00:00:00+01:00"}
-        assert api_request("PUT", f"{event.path}/slot", slot, event.key).status_code == 200
+        assert api_request("PUT", f"{event.path}/slot", slot | {"if_free": False}, event.key).status_code == 200
 
     def get_busy() -> Any:
         return api_request("GET", f"/users/{email}/busy?start=2030-01-01&end=2030-01-20").json()["busy"]
@@ -199,7 +199,7 @@ def test_all_day_meeting_keeps_its_dates_if_the_poll_moves_to_another_time_zone(
     api_request("PUT", f"{event.path}/people/Lia", {"email": email})
     for start, end, rule in (("2030-01-11", SATURDAY, {}), (SATURDAY, SUNDAY, series)):
         slot = {"start": f"{start}T00:00:00+01:00", "end": f"{end}T00:00:00+01:00"}
-        assert api_request("PUT", f"{event.path}/slot", slot | rule, event.key).status_code == 200
+        assert api_request("PUT", f"{event.path}/slot", slot | rule | {"if_free": False}, event.key).status_code == 200
 
     def get_dates() -> dict[str, Any]:
         calendar = Calendar.from_ical(api_request("GET", f"{event.path}?format=ics").text)
@@ -225,7 +225,7 @@ def test_busy_time_follows_a_meeting_that_becomes_all_day_in_another_time_zone(
     event = create_event(**WEEKEND, timezone="Europe/London")
     api_request("PUT", f"{event.path}/people/Lia", {"email": email})
     slot = {"start": f"{SATURDAY}T00:00:00+01:00", "end": f"{SUNDAY}T00:00:00+01:00"}
-    api_request("PUT", f"{event.path}/slot", slot, event.key)
+    api_request("PUT", f"{event.path}/slot", slot | {"if_free": False}, event.key)
 
     api_request("PATCH", event.path, {"timezone": "Europe/Berlin"}, event.key)
 

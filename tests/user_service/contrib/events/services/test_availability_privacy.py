@@ -215,7 +215,7 @@ def test_incomplete_calendar_is_reported_without_its_owner_or_sync_time(
 def test_only_the_events_own_reservation_is_excluded(api_request: Any, event: CreatedEvent) -> None:
     """Ann has an appointment of her own until 02:20, during the scheduled time."""
     slot = {"start": "2030-01-08T02:00:00Z", "end": "2030-01-08T03:00:00Z"}
-    assert api_request("PUT", f"{event.path}/slot", slot, event.key).status_code == 200
+    assert api_request("PUT", f"{event.path}/slot", slot | {"if_free": False}, event.key).status_code == 200
 
     assert free(query_event(api_request, event)) == ["08 02:30", "08 02:45"]
 
@@ -227,7 +227,7 @@ def test_overlapping_reservations_of_other_events_stay_busy(
     assert api_request("PUT", f"{other.path}/people/Ann", {"email": ANN}).status_code == 201
     for target, start in ((event, "02:00"), (other, "02:45")):
         slot = {"start": f"2030-01-08T{start}:00Z", "end": "2030-01-08T03:00:00Z"}
-        assert api_request("PUT", f"{target.path}/slot", slot, target.key).status_code == 200
+        assert api_request("PUT", f"{target.path}/slot", slot | {"if_free": False}, target.key).status_code == 200
 
     assert free(query_event(api_request, event)) == ["08 02:30"]
 

@@ -23,7 +23,7 @@ def choir(create_event, api_request, create_user, respond):
     create_user("ann@example.org", availability=ALWAYS)
     keys = {"Ben": respond(event, "Ben", {"day": "tuesday", "start": "18:00", "end": "22:00"})}
     saved = api_request("PUT", f"{event.path}/people/Ann", {"email": "ann@example.org"})
-    assert api_request("PUT", f"{event.path}/slot", SERIES, event.key).status_code == 200
+    assert api_request("PUT", f"{event.path}/slot", SERIES | {"if_free": False}, event.key).status_code == 200
     return event.path.replace("events", "event"), event.key, keys | {"Ann": saved.json().get("key")}
 
 

@@ -22,7 +22,7 @@ def schedule(request, api_request, book, create_event):
         return lambda body: book("seminar", body, ANN, timezone="UTC")
     poll = create_event(dates=None, weekdays=["monday", "tuesday"], start="09:00", end="18:00", timezone="UTC")
     assert api_request("PUT", f"{poll.path}/people/Ann", {"email": ANN}).status_code == 201
-    return lambda body: api_request("PUT", f"{poll.path}/slot", body, poll.key)
+    return lambda body: api_request("PUT", f"{poll.path}/slot", body | {"if_free": False}, poll.key)
 
 
 def test_retry_of_a_saved_booking_succeeds_despite_a_new_absence(api_request, book):

@@ -101,8 +101,8 @@ def test_slot_outside_the_hours_is_rejected_before_availability_is_checked(
     for time in (hour(8), hour(17, 19), hour(20)):
         rejected = api_request("PUT", f"{event.path}/slot", time | {"if_free": ["Ann", "Nobody"]}, event.key)
         assert_problem(rejected, 409, "This time is outside the event's hours.", code="outside-hours")
-    # Without if_free, the hours are not checked.
-    assert api_request("PUT", f"{event.path}/slot", hour(20), event.key).status_code == 200
+    assert api_request("PUT", f"{event.path}/slot", hour(20), event.key).json()["people"] == ["Ann"]
+    assert api_request("PUT", f"{event.path}/slot", hour(20) | {"if_free": False}, event.key).status_code == 200
 
 
 def test_only_required_participants_are_checked_by_default(api_request: Any, create_event: Any, respond: Any) -> None:
@@ -181,7 +181,7 @@ def test_worker_finishes_a_sync_that_redis_rejected(
     redis = django_redis.get_redis_connection()
 
     with unwritable(redis, "calendars"):
-        assert api_request("PUT", f"{event.path}/slot", hour(10), event.key).status_code == 200
+        assert api_request("PUT", f"{event.path}/slot", hour(10) | {"if_free": False}, event.key).status_code == 200
     assert busy_hours(ann) == []
     with time_machine.travel(datetime.now(UTC) + timedelta(minutes=1)):
         sync_stalled_reservations()
@@ -203,7 +203,7 @@ def test_lease_is_extended_on_progress_and_its_successor_continues_the_sync(
     people = [join(event, name) for name in ("Ann", "Ben")]
     event_id = event.path.removeprefix("/events/")
     with unwritable(django_redis.get_redis_connection(), "calendars"):
-        api_request("PUT", f"{event.path}/slot", hour(10), event.key)
+        api_request("PUT", f"{event.path}/slot", hour(10) | {"if_free": False}, event.key)
 
     with time_machine.travel(datetime.now(UTC), tick=False) as clock:
         lease = acquire_lease(event_id)
@@ -228,7 +228,7 @@ def test_user_stays_queued_if_the_event_changes_during_the_lease(
     event = create_event(**MONDAY)
     ann = join(event, "Ann")
     with unwritable(django_redis.get_redis_connection(), "calendars"):
-        api_request("PUT", f"{event.path}/slot", hour(10), event.key)
+        api_request("PUT", f"{event.path}/slot", hour(10) | {"if_free": False}, event.key)
     lease = acquire_lease(event.path.removeprefix("/events/"))
 
     assert api_request("PATCH", event.path, {"title": "Dinner"}, event.key).status_code == 200
@@ -278,7 +278,7 @@ def test_users_who_were_busy_before_scheduling_stay_busy(
         return sorted(name for name, times in result["busy"].items() if times)
 
     set_busy(people[0], hour(10))
-    api_request("PUT", f"{event.path}/slot", hour(10), event.key)
+    api_request("PUT", f"{event.path}/slot", hour(10) | {"if_free": False}, event.key)
     set_busy(people[1], hour(10))
     assert list_busy(hour(10)) == ["Nick"]
     api_request("PATCH", event.path, {"title": "Lunch"}, event.key)
@@ -286,7 +286,7 @@ def test_users_who_were_busy_before_scheduling_stay_busy(
 
     # Ann's copy of 10 to 11 does not make her busy at a shorter time in it. Nick's appointment still does.
     shorter = {"start": "2030-01-07T10:00:00Z", "end": "2030-01-07T10:30:00Z"}
-    api_request("PUT", f"{event.path}/slot", shorter, event.key)
+    api_request("PUT", f"{event.path}/slot", shorter | {"if_free": False}, event.key)
     assert list_busy(shorter) == ["Nick"]
     assert busy_hours(people[0]) == ["10-11"]
 

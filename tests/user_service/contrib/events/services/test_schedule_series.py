@@ -25,8 +25,9 @@ from user_service.store import users
 
 
 @pytest.fixture
-def choir(create_event, api_request, create_user):
+def choir(create_event, api_request, create_user, time_machine):
     """An event on Tuesdays, to which Ann has responded with her availability."""
+    time_machine.move_to("2030-01-01T00:00:00Z")  # a week answers a poll on weekdays only for a year
     event = create_event(**CHOIR)
     create_user("ann@example.org", availability=ALWAYS)
     assert api_request("PUT", f"{event.path}/people/Ann", {"email": "ann@example.org"}).status_code == 201
@@ -158,7 +159,6 @@ def test_worker_does_not_release_held_reservations(choir, api_request):
         ({"repeat": None}, "until", "one_of"),
         ({"until": "2031-04-09"}, "until", "invalid_window"),
         ({"skipped": ["2030-03-12"]}, "skipped", "first_meeting"),
-        ({"if_free": True}, "if_free", "one_of"),
         (
             {
                 "repeat": "monthly",
@@ -215,7 +215,7 @@ def test_series_omits_a_local_time_that_dst_skips(choir, api_request, local_time
     end = start + timedelta(minutes=15)
     body = {"start": start.isoformat(), "end": end.isoformat(), "repeat": "weekly", "until": "2030-04-07"}
 
-    assert api_request("PUT", f"{choir.path}/slot", body, choir.key).status_code == 200
+    assert api_request("PUT", f"{choir.path}/slot", body | {"if_free": False}, choir.key).status_code == 200
 
     assert busy_starts(api_request) == [datetime.fromisoformat(text) for text in expected]
 
@@ -309,7 +309,7 @@ def test_new_timezone_keeps_the_same_meetings_of_a_series(
 ):
     """Tuesday evening in Berlin is Wednesday in Tokyo."""
     series = SERIES | {"repeat": repeat, "until": f"2030-{until}", "skipped": [f"2030-{skipped}"]}
-    assert api_request("PUT", f"{choir.path}/slot", series, choir.key).status_code == 200
+    assert api_request("PUT", f"{choir.path}/slot", series | {"if_free": False}, choir.key).status_code == 200
     event_id = choir.path.removeprefix("/events/")
     ann = replace(events.get(event_id).participants["ann"], absences=(date.fromisoformat(f"2030-{absence}"),))
     events.update(event_id, lambda aggregate: aggregate.with_participant("Ann", ann))
@@ -322,7 +322,9 @@ def test_new_timezone_keeps_the_same_meetings_of_a_series(
 
 def test_new_timezone_keeps_the_only_meeting_of_a_series(choir, api_request, guest):
     two_weeks = {"until": "2030-03-19", "skipped": []}
-    assert api_request("PUT", f"{choir.path}/slot", SERIES | two_weeks, choir.key).status_code == 200
+    assert (
+        api_request("PUT", f"{choir.path}/slot", SERIES | two_weeks | {"if_free": False}, choir.key).status_code == 200
+    )
     events.update(
         choir.path.removeprefix("/events/"),
         lambda aggregate: aggregate.with_event(aggregate.event.without_dates([date(2030, 3, 12)])),
@@ -336,7 +338,12 @@ def test_new_timezone_keeps_the_only_meeting_of_a_series(choir, api_request, gue
 
 def test_new_timezone_keeps_a_first_meeting_that_moves_into_the_fifth_week(choir, api_request):
     series = {"start": "2030-05-28T19:00:00+02:00", "end": "2030-05-28T20:00:00+02:00", "until": "2030-09-30"}
-    assert api_request("PUT", f"{choir.path}/slot", series | {"repeat": "monthly"}, choir.key).status_code == 200
+    assert (
+        api_request(
+            "PUT", f"{choir.path}/slot", series | {"repeat": "monthly"} | {"if_free": False}, choir.key
+        ).status_code
+        == 200
+    )
 
     response = api_request("PATCH", choir.path, {"timezone": "Asia/Tokyo"}, choir.key)
 

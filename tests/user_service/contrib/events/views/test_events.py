@@ -234,7 +234,7 @@ def test_fields_of_a_later_release_survive_each_change_and_are_shown_to_nobody(
         ("POST", f"{participant}/key", None, lunch.key),
         ("PATCH", lunch.path, {"start": "10:00", "required_people": ["Ben"]}, lunch.key),
         ("PUT", participant, {"name": "Benny"}, lunch.key),
-        ("PUT", f"{lunch.path}/slot", slot | {"if_free": []}, lunch.key),
+        ("PUT", f"{lunch.path}/slot", slot | {"if_free": False}, lunch.key),
         ("DELETE", f"{lunch.path}/slot", None, lunch.key),
     ]
 

@@ -48,7 +48,7 @@ export async function loadSuggestions(baseUrl, groupData, formatters) {
 }
 
 /** Returns an option for each possible start within a suggestion. Without `minutes`, the meeting fills all of it. */
-function renderStartOptions({ start, end, available, skipped }, minutes, { getTimeFormatter, formatDayPrefix }) {
+function renderStartOptions({ start, end, available, skipped, absences }, minutes, { getTimeFormatter, formatDayPrefix }) {
   const firstStart = Date.parse(start);
   const lastEnd = Date.parse(end);
   const formatTime = getTimeFormatter(firstStart, lastEnd);
@@ -57,13 +57,15 @@ function renderStartOptions({ start, end, available, skipped }, minutes, { getTi
   const options = [];
   for (let time = firstStart; time + duration <= lastEnd; time += START_STEP_MILLISECONDS) {
     const slot = [time, time + duration].map((timestamp) => new Date(timestamp).toISOString());
-    // If a series starts after midnight, its skipped dates move to the next day too.
-    const skippedDates = skipped?.filter((date) => date > start).map((date) => toIsoDate(Date.parse(date) + time - midnight));
+    // If a series starts after midnight, its dates move to the next day too.
+    const moveDate = (date) => toIsoDate(Date.parse(date) + time - midnight);
+    const skippedDates = skipped?.filter((date) => date > start).map(moveDate);
     const startLabel = formatDayPrefix(firstStart, time) + formatTime(time);
     const label = interpolate(gettext("%(start)s to %(end)s"), { start: startLabel, end: formatTime(time + duration) });
     const value = [...slot, ...(skippedDates ?? available)].join("/");
     const isSelected = selectedStarts.has(slot[0]);
-    options.push(new Option(label, value, isSelected, isSelected));
+    const getAbsences = () => Object.entries(absences ?? {}).map(([name, dates]) => [name, dates.map(moveDate)]);
+    options.push(Object.assign(new Option(label, value, isSelected, isSelected), { getAbsences }));
   }
   return options;
 }
@@ -77,7 +79,10 @@ function renderScheduleActions(options, title, isPrimary) {
   select.addEventListener("change", () => {
     for (const { value, selected } of options) selectedStarts[selected ? "add" : "delete"](value.split("/")[0]);
   });
-  button.addEventListener("click", () => { button.value = select.value; }); // a named menu would be sent with every button
+  button.addEventListener("click", () => {
+    button.value = select.value; // a named menu would be sent with every button
+    button.form.elements.absences.value = JSON.stringify(Object.fromEntries(select.selectedOptions[0].getAbsences()));
+  });
   return createElement("div", { className: "actions" }, options.length > 1 ? select : "", button);
 }
 
@@ -179,5 +184,7 @@ async function renderSuggestions(result, groupData, formatters) {
     ? createElement("p", { className: "small" }, gettext("Someone’s calendar isn’t fully synced, so they may be busy at these times."))
     : "";
   if (!canSchedule) return [calendarNote, list];
-  return [calendarNote, list, createElement("input", { type: "hidden", name: "known", value: participants.join("/") })];
+  // From these, the server learns whom the list has shown as free.
+  const known = createElement("input", { type: "hidden", name: "known", value: participants.join("/") });
+  return [calendarNote, list, known, createElement("input", { type: "hidden", name: "absences" })];
 }
