@@ -192,3 +192,22 @@ def test_list_explains_why_a_user_is_absent_after_a_year(open_page: OpenPage, sy
     expect(best).not_to_contain_text("Not each time")
     expect(best).to_contain_text("Both people who answered can come")
     expect(best).not_to_contain_text(notice)
+
+
+@pytest.mark.extended
+def test_guests_everywhere_get_the_best_times_of_the_organizer(open_page: OpenPage, lesson: Event) -> None:
+    """Another window has other DST changes, and so other best times."""
+
+    def get_query(link: str, timezone: str) -> str:
+        page = open_page("about:blank", timezone_id=timezone)
+        with page.expect_request("**/suggestions?*") as request:
+            page.goto(link)
+        expect(page.locator("#best li").first).to_contain_text("Both people who answered can come")
+        return request.value.url
+
+    organizer = open_page(lesson.organizer_link, timezone_id=TIMEZONE)
+    expect(schedule_button(organizer)).to_be_visible()
+    with organizer.expect_request("**/suggestions?*") as request:
+        organizer.reload()
+
+    assert [get_query(lesson.link, timezone) for timezone in (TIMEZONE, "Asia/Tokyo")] == [request.value.url] * 2

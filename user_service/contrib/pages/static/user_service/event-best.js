@@ -1,51 +1,14 @@
 // The list of suggested times, from which the organizer can schedule the event.
 
-import { DAY_MILLISECONDS, MINUTE_MILLISECONDS, createElement, fetchJson, sortNames, toIsoDate } from "../common/elements.js";
+import { DAY_MILLISECONDS, MINUTE_MILLISECONDS, createElement, sortNames, toIsoDate } from "../common/elements.js";
 import { addIfNeededNames } from "./event-table.js";
 
 const START_STEP_MILLISECONDS = 15 * MINUTE_MILLISECONDS;
-const SINGLE_SEARCH_DAYS = 28; // the window for a single meeting, if the event is about weekdays
-const MAX_SERIES_DAYS = 366;
 const MAX_LIST_ITEMS = 4; // names or dates
 const MAX_MISSING_NAMES = 10;
 const { lang } = document.documentElement;
 const listFormat = new Intl.ListFormat(lang.startsWith("en") ? "en-GB" : lang);
 const selectedStarts = new Set(); // the starts that the organizer has selected, which are preserved when new responses arrive
-
-/**
- * Returns the timestamp from which to search: the start of the date in "Starting on", unless that has passed. If the week
- * of the scheduled meeting starts on that date, the hours before it belong to the other week of a fortnight.
- */
-function getSearchStart({ value: date, dataset: { weekStart } }, getDayStart) {
-  const start = weekStart?.startsWith(`${date}T`) ? Date.parse(weekStart) : getDayStart(date);
-  return Math.max(start || 0, Math.ceil(Date.now() / START_STEP_MILLISECONDS) * START_STEP_MILLISECONDS);
-}
-
-/** Returns the nodes for the best times with the recurrence that the organizer has selected, or for a mistake in it. */
-export async function loadSuggestions(baseUrl, groupData, formatters) {
-  const { getDayStart, getDayEnd, toEventTime } = formatters;
-  const url = new URL(baseUrl);
-  const { repeat, first, until } = document.getElementById("agree")?.elements ?? {};
-  const notices = [];
-  if (repeat) {
-    const start = getSearchStart(first, getDayStart);
-    const end = repeat.value ? getDayEnd(until.value) || 0 : start + SINGLE_SEARCH_DAYS * DAY_MILLISECONDS;
-    if (end <= start) return [gettext("Choose a last date after the start.")];
-    const spareTime = MAX_SERIES_DAYS * DAY_MILLISECONDS - (toEventTime(end) - toEventTime(start));
-    if (spareTime < 0) return [gettext("This series is too long. Choose a last date less than a year after its start.")];
-    if (groupData.horizonDays && end > Date.now() + groupData.horizonDays * DAY_MILLISECONDS) {
-      const text = gettext("A stored week answers only for the next 12 months. After that, people who use one count as absent. Choose earlier dates.");
-      notices.push(createElement("p", { className: "notice unsure" }, text));
-    }
-    // A meeting that starts on the last date is booked, even if it ends after midnight.
-    const overrun = groupData.isAboutDays ? 0 : Math.min((groupData.duration - 1) * MINUTE_MILLISECONDS, spareTime);
-    url.searchParams.set("start", new Date(start).toISOString());
-    url.searchParams.set("end", new Date(end + overrun).toISOString());
-    if (repeat.value) url.searchParams.set("repeat", repeat.value);
-    else url.searchParams.delete("repeat");
-  }
-  return [...notices, ...await renderSuggestions(await fetchJson(url), groupData, formatters)];
-}
 
 /** Returns an option for each possible start within a suggestion. Without `minutes`, the meeting fills all of it. */
 function renderStartOptions({ start, end, available, skipped, absences }, minutes, { getTimeFormatter, formatDayPrefix }) {
@@ -141,7 +104,7 @@ function formatSeriesDetails(series, participants, hasQuorum, formatEventDay) {
 }
 
 /** Returns the nodes for a response of suggestion-service. `groupData` is the dataset of #group. */
-async function renderSuggestions(result, groupData, formatters) {
+export async function renderSuggestions(result, groupData, formatters) {
   const { areComplete: hasQuorum, isAboutDays: isAllDay, isAlone, hasUnsure: hasIfNeeded } = groupData;
   const { formatDay, formatEventDay, formatSlot, formatWeeklySlot, parseEventTime } = formatters;
   const { duration, repeat, attendees, optional_attendees: optionalAttendees = [] } = result;

@@ -1,7 +1,7 @@
 // The group's availability: fetches the suggestions and the heat map from their services, and renders them.
 
-import { DAY_MILLISECONDS, MINUTE_MILLISECONDS, fetchJson } from "../common/elements.js";
-import { loadSuggestions } from "./event-best.js";
+import { DAY_MILLISECONDS, MINUTE_MILLISECONDS, createElement, fetchJson } from "../common/elements.js";
+import { renderSuggestions } from "./event-best.js";
 import { renderHeatmap } from "./event-heatmap.js";
 import { fetchPage } from "./event-tab.js";
 
@@ -90,17 +90,9 @@ function createFormatters({ zone, eventZone, clocks, isAboutDays: isAllDay }) {
     return formatDay(parseEventTime(localTime));
   }
 
-  /** Returns the local time in the event's time zone, as if it were a timestamp in UTC. */
-  function toEventTime(time) {
-    return time + findTransition(time, eventTransitions).offset;
-  }
-
-  const getDayStart = (date) => fromLocal(`${date}T00:00`, pageTransitions);
-  const getDayEnd = (date) => fromLocal(`${date}T24:00`, pageTransitions);
-
   return {
     getTimeFormatter, formatDay, formatDayPrefix, formatSlot, formatWeeklySlot, formatTimeRange, formatEventDay,
-    parseEventTime, toEventTime, getDayStart, getDayEnd,
+    parseEventTime,
   };
 }
 
@@ -117,16 +109,15 @@ async function loadSection(id, load) {
   if (latestLoads.get(id) === loading) container.replaceChildren(...nodes); // unless a newer request has started
 }
 
-/** Returns the UTC offsets for the series that the organizer has selected. A page has only those for its own start. */
-async function fetchSeriesOffsets({ clocks, firstDate }) {
-  const first = document.getElementById("id_first")?.value;
-  if (!first || first === firstDate) return clocks;
-  return (await fetchPage({ first })).getElementById("group").dataset.clocks;
-}
-
-async function loadBestTimes(baseUrl, groupData) {
-  const clocks = await fetchSeriesOffsets(groupData);
-  return loadSuggestions(baseUrl, groupData, createFormatters({ ...groupData, clocks }));
+/** A page has the query and the UTC offsets of one series. If the organizer has selected another, this fetches its page. */
+async function loadBestTimes() {
+  const fields = [...document.querySelectorAll("#often [name]")].map(({ name, value }) => [name, value]);
+  const isServed = fields.every(([name, value]) => document.getElementById("best").dataset[name] === value);
+  const page = isServed ? document : await fetchPage({ ...Object.fromEntries(fields), typed_in: "" });
+  const [{ source, error, notice }, groupData] = ["best", "group"].map((id) => page.getElementById(id).dataset);
+  if (error) return [error];
+  const nodes = await renderSuggestions(await fetchJson(source), groupData, createFormatters(groupData));
+  return [notice && createElement("p", { className: "notice unsure" }, notice), ...nodes];
 }
 
 async function loadHeatmap(url, groupData) {
