@@ -170,7 +170,7 @@ def test_copy_that_has_shifted_first_is_no_conflict_but_an_older_appointment_sti
 
     run_worker()
 
-    response = office.put_booking(replace(WEEKLY, buffer=15))
+    response = office.put_booking(replace(WEEKLY, buffer=15), booking_id="copy", booking="interview")
     assert response.json()["absences"] == {"ben@example.org": [str(WEEKLY.date(0))]}
 
 

@@ -158,7 +158,7 @@ def test_only_one_appointment_of_a_file_is_the_copy(client, book, uids, expected
     upload(client, *(vevent(COPY, uid=uid) for uid in uids))
 
     assert query(client) == expected
-    assert book("interview", hour(10)).status_code == (409 if expected else 200)
+    assert book("again", hour(10), booking="interview").status_code == (409 if expected else 201)
 
 
 @pytest.mark.usefixtures("booked")
@@ -217,7 +217,7 @@ def test_appointment_at_the_hour_of_one_date_of_a_series_is_a_conflict(client, b
 
     upload(client, vevent(COPY, "RRULE:FREQ=WEEKLY;COUNT=3"), vevent(f"2030-01-14 {COPY}"))
 
-    assert book("interview", hour(10), **series).json()["absences"] == {ANN: ["2030-01-14"]}
+    assert book("again", hour(10), booking="interview", **series).json()["absences"] == {ANN: ["2030-01-14"]}
 
 
 @pytest.mark.usefixtures("booked")
@@ -262,7 +262,7 @@ def test_absence_on_one_date_of_a_series_is_a_conflict(client: APIClient, book: 
     upload(client, vevent(COPY, "RRULE:FREQ=WEEKLY;COUNT=3"), vevent(f"2030-01-14 {ABSENCE}"))
 
     assert query(client) == [f"2030-01-14 {ABSENCE}"]
-    assert book("interview", hour(10), **series).json()["absences"] == {ANN: ["2030-01-14"]}
+    assert book("again", hour(10), booking="interview", **series).json()["absences"] == {ANN: ["2030-01-14"]}
 
 
 def test_copy_does_not_include_the_buffer(client: APIClient, book: Any) -> None:

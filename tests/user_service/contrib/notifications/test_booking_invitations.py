@@ -205,7 +205,7 @@ def test_meeting_moved_into_the_past_is_sent_only_to_earlier_invitees(
 ) -> None:
     book("one", hour(14), invite=[ANN])
     assert send_emails() == [(ANN, "REQUEST")]
-    time_machine.move_to(datetime(2030, 1, 7, 11, tzinfo=UTC))
+    time_machine.move_to(datetime(2030, 1, 7, 14, 30, tzinfo=UTC))
 
     book("one", hour(10), invite=[ANN, BEN], if_free=False)
 
