@@ -12,6 +12,7 @@ from django.utils.translation import gettext
 from common.contrib.pages.summary import MeetingSummary
 from common.domain import timezones
 from common.domain.group import Segment
+from common.domain.recurrence import is_series_date
 from common.domain.timezones import format_rfc3339, to_local
 from common.scheduling.formatting import (
     format_attendees,
@@ -71,7 +72,15 @@ def build_result_context(form: FindForm, suggestions: Suggestions, visitor: Visi
     alternatives = suggestions.alternatives
     if form.rescheduled_event_id:  # a booking can only move to a time at which all of its attendees are free
         required = common_time.attendee_index.to_bitmask(query.attendees)
-        alternatives = [alternative for alternative in alternatives if (alternative.present & required) == required]
+        alternatives = [
+            alternative
+            for alternative in alternatives
+            if (alternative.present & required) == required
+            and not _is_current_time(form, suggestions, alternative.start, alternative.end - alternative.start)
+        ]
+    ranges = [_build_range(form, suggestions, meeting, title, visitor) for meeting in suggestions.meetings]
+    series_list = [_build_series(form, suggestions, series, title, visitor) for series in suggestions.series]
+    found = ranges or series_list
     # By default, a series needs one attendee, and a single meeting needs all.
     has_custom_quorum = query.quorum > 1 if suggestions.series else query.quorum < len(query.attendees)
     return {
@@ -89,8 +98,9 @@ def build_result_context(form: FindForm, suggestions: Suggestions, visitor: Visi
         "end": to_local(window.end, window.tz),
         "last_day": to_local(window.end - 1, window.tz),
         "is_past": timezones.from_epoch_minutes(window.end) <= timezone.now(),
-        "ranges": [_build_range(form, suggestions, meeting, title, visitor) for meeting in suggestions.meetings],
-        "series_list": [_build_series(form, suggestions, series, title, visitor) for series in suggestions.series],
+        "ranges": [item for item in ranges if item["starts"]],
+        "series_list": [item for item in series_list if item["starts"]],
+        "has_only_current_time": bool(found) and not any(item["starts"] for item in found),
         "reason": format_empty_reason(reason, criteria.align) if reason else "",
         "blockers": format_blockers(common_time, names),
         "alternatives": [
@@ -145,7 +155,7 @@ def _build_range(
         return f"{text} ({time:%Z})" if show_offset else text  # a range could otherwise go "from 02:00 to 02:00"
 
     all_starts = range(start, end - criteria.duration + 1, _compute_step(criteria))
-    starts, selected_start = _choose_starts(form, all_starts, criteria.duration, best=start)
+    starts, selected_start = _choose_starts(form, suggestions, all_starts, best=start)
     selected_end = selected_start + criteria.duration
     schedule = {"start": format_rfc3339(selected_start, tz), "end": format_rfc3339(selected_end, tz)}
     attendees = common_time.attendee_index.to_emails(present)
@@ -175,7 +185,23 @@ def _compute_step(criteria: Criteria) -> int:
     return math.lcm(criteria.step, criteria.align or 1)
 
 
-def _choose_starts(form: FindForm, starts: Sequence[int], duration: int, best: int) -> tuple[Sequence[int], int]:
+def _is_current_time(form: FindForm, suggestions: Suggestions, start: int, duration: int) -> bool:
+    """Return whether the booking that is being moved already has this time. A series has it on each of its dates."""
+    if form.current_slot is None:
+        return False
+    current_start, current_end = form.current_slot
+    repeat, tz = suggestions.criteria.repeat, suggestions.common_time.query.window.tz
+    if duration != current_end - current_start:
+        return False
+    if not repeat:
+        return start == current_start
+    local, current = to_local(start, tz), to_local(current_start, tz)
+    return local.time() == current.time() and is_series_date(local.date(), current.date(), repeat)
+
+
+def _choose_starts(
+    form: FindForm, suggestions: Suggestions, starts: Sequence[int], best: int
+) -> tuple[Sequence[int], int]:
     """Return the starts to offer, and the selected one.
 
     When a booking is moved, its current time is not offered, and a start that overlaps it is only selected as a last
@@ -184,7 +210,8 @@ def _choose_starts(form: FindForm, starts: Sequence[int], duration: int, best: i
     if form.current_slot is None:
         return starts, best
     current_start, current_end = form.current_slot
-    offered = [start for start in starts if (start, start + duration) != form.current_slot]
+    duration = suggestions.criteria.duration
+    offered = [start for start in starts if not _is_current_time(form, suggestions, start, duration)]
 
     def rank(start: int) -> tuple[bool, bool, int]:
         overlaps = start < current_end and current_start < start + duration
@@ -222,7 +249,7 @@ def _build_series(
     window, tz = query.window, query.window.tz
     equivalents = list_equivalent_series(best, common_time, criteria.duration, _compute_step(criteria))
     series_by_start = {equivalent.meetings[0].start: equivalent for equivalent in equivalents}
-    starts, selected_start = _choose_starts(form, list(series_by_start), criteria.duration, best.meetings[0].start)
+    starts, selected_start = _choose_starts(form, suggestions, list(series_by_start), best.meetings[0].start)
     series = summarize_series(series_by_start[selected_start], common_time)
 
     def build_option(minute: int) -> StartOption:

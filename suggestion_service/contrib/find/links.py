@@ -22,11 +22,23 @@ from suggestion_service.contrib.find.forms import RESCHEDULE_FIELDS, FindForm
 def build_booking_query_string(
     form: FindForm, query: ResolvedQuery, attendees: Sequence[str], schedule: dict[str, Any]
 ) -> str:
-    """Return the query string for the booking page, or "" if it is too long. `schedule` has the API's fields."""
-    params = {"attendees": attendees, **schedule, "timezone": query.window.tz.key, "buffer": query.buffer}
+    """Return the query string for the booking page, or "" if it is too long. `schedule` has the API's fields.
+
+    If it fits, it includes this search, to which that page links back if the time has been taken.
+    """
+    optional = set(query.optional_attendees)
+    params = {
+        "attendees": [email for email in attendees if email not in optional],
+        "optional_attendees": [email for email in attendees if email in optional],
+        **schedule,
+        "timezone": query.window.tz.key,
+        "buffer": query.buffer,
+    }
     if "title" in form.validated_data:
         params["title"] = form.validated_data["title"]
-    return _omit_if_too_long(urlencode(params, doseq=True, safe="@:/"))
+    query_string = urlencode(params, doseq=True, safe="@:/")
+    search = urlencode({"search": encode_params(form.to_query_dict())}, safe="@:/")
+    return _omit_if_too_long(f"{query_string}&{search}") or _omit_if_too_long(query_string)
 
 
 def build_reschedule_query_string(form: FindForm, schedule: dict[str, Any]) -> str:

@@ -3,11 +3,14 @@
 from typing import Any
 
 from django.utils.translation import gettext_lazy
+from rest_framework.serializers import CharField
 
-from common.api.fields import EmailField, TimeZoneField
+from common.api.fields import EmailField, EmailListField, TimeZoneField
 from common.api.serializers import StrictSerializer
+from common.contrib.pages.queries import MAX_QUERY_STRING_LENGTH
 from user_service.contrib.bookings.serializers import BookingInputSerializer
 from user_service.contrib.events.fields import NewNameField
+from user_service.contrib.events.models import MAX_PARTICIPANTS
 
 
 class EmailSerializer(StrictSerializer):
@@ -24,9 +27,15 @@ class ResponseFormSerializer(StrictSerializer):
 
 
 class PageBookingSerializer(BookingInputSerializer):
-    """A booking in which every attendee is invited and has to be free."""
+    """A booking in which every attendee is invited. `search` is the query string of the search that has found it."""
 
-    field_names = ("title", "place", "attendees", "start", "end", "timezone", "repeat", "until", "skipped", "buffer")
+    optional_attendees = EmailListField(default=[], max_length=MAX_PARTICIPANTS)
+    search = CharField(required=False, max_length=MAX_QUERY_STRING_LENGTH)
+
+    field_names = (
+        *("title", "place", "attendees", "start", "end", "timezone", "repeat", "until", "skipped", "buffer"),
+        *("optional_attendees", "search"),
+    )
 
     def get_fields(self) -> dict[str, Any]:
         """Take only `field_names`, so that a new field of API bookings does not reach the pages."""

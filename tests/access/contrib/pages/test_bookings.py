@@ -79,9 +79,11 @@ def test_rescheduling_does_not_reveal_availability_that_is_no_longer_shared(
     assert api_request("PUT", f"/users/{BOB}/sharing", bob, {"rule": "nobody"}).status_code == 200
 
     form = read_form(browser.get(f"{path}?another")) | {"timezone": "UTC"}
-    for begin in ("2030-01-07T10:00", "2030-01-08T10:00"):  # one suits Bob, the other does not
+    afternoon = {"intervals": [{"start": "10:00", "end": "18:00"}]}
+    assert api_request("PUT", f"/users/{ANN}/overrides/2030-01-07", ann, afternoon).status_code == 201
+    for begin in ("2030-01-07T10:00", "2030-01-07T15:00"):  # one suits Bob, the other does not
         response = browser.post(f"{path}/slot", form | {"begin": begin})
-        assert (response.status_code, BOB in response.text) == (403, True)
+        assert ("Bob no longer shares" in response.text, "Bob can’t come" in response.text) == (True, False)
 
 
 def test_token_needs_both_scopes(ann: str, bob: str, create_token: CreateToken) -> None:
@@ -170,7 +172,7 @@ def test_search_for_a_new_time_follows_the_sharing_rules(ann: str, bob: str, api
     assert api_request("PUT", f"/users/{BOB}/sharing", bob, {"rule": "nobody"}).status_code == 200
     hidden = fetch(booking=path.rpartition("/")[2]).json()
     assert (hidden["unknown"], list(hidden["busy"])) == ([BOB], [ANN])
-    assert browser.get(f"{path}/reschedule").status_code == 403
+    assert "bob" not in browser.get(f"{path}/reschedule")["Location"]
 
 
 def test_attendee_who_declined_and_no_longer_shares_is_not_invited_again(ann: str, bob: str, api_request: Any) -> None:

@@ -455,7 +455,9 @@ def test_a_suggestion_can_be_booked_for_those_who_can_come(
     together, alone = links(find(attendees=two_attendees, min_attendees=1, **WEEK), "Book")[:2]
 
     assert together.startswith("https://users.example.org/event/book?")
-    assert parse_qs(urlsplit(together).query) == {
+    params = parse_qs(urlsplit(together).query)
+    assert "min_attendees=1" in params.pop("search")[0]
+    assert params == {
         "attendees": two_attendees,
         "start": ["2030-01-07T10:00:00+01:00"],
         "end": ["2030-01-07T11:00:00+01:00"],

@@ -462,3 +462,12 @@ def test_declining_can_be_undone_on_the_page(
 
     assert get_busy_times(api_request, BEN) == ["07 09:00"]
     assert "Declined" not in organizer.get(path).text.partition("<main")[2]
+
+
+def test_optional_attendee_who_is_busy_gets_no_invitation(organizer, guest, attendees, receive_emails):
+    book(guest, [CLEO])
+    receive_emails()
+
+    book(organizer, [ANN, BEN], optional_attendees=CLEO)
+
+    assert sorted(message["To"] for message, _ in receive_emails()) == [ANN, BEN]

@@ -69,20 +69,25 @@ def move_date(
     return change_meeting(event_id, lambda series: _build_moved(series, day, slot, credentials, without), IfBusy.REJECT)
 
 
-def preview_move(series: EventAggregate, day: date, slot: Slot, credentials: Credentials) -> BookingPreview:
+def preview_move(
+    series: EventAggregate, day: date, slot: Slot, credentials: Credentials, without: Collection[str] = ()
+) -> BookingPreview:
     """Return the date at its new time, as by `extract_date`. Raises the errors of `move_date`, except for NotFree.
 
-    Someone who has declined the date does not block its new time. If they are busy then, they stay declined.
+    Someone who has declined the date, or is optional, does not block its new time. If they are busy, it is declined.
     """
-    busy = preview_change(series, _build_moved(series, day, slot, credentials), IfBusy.REJECT).blocking
+    busy = preview_change(series, _build_moved(series, day, slot, credentials, without), IfBusy.REJECT).blocking
     declined_names = {other.name for other in series.participants.values() if day in other.absences}
-    meeting = extract_date(_build_moved(series, day, slot, credentials, declined_names.intersection(busy)), day)
-    blocking = {name: slots for name, slots in busy.items() if name not in declined_names}
+    optional_names = {other.name for other in series.participants.values() if other.is_optional}
+    left_out = (declined_names | optional_names).intersection(busy)
+    meeting = extract_date(_build_moved(series, day, slot, credentials, left_out.union(without)), day)
+    blocking = {name: slots for name, slots in busy.items() if name not in left_out}
     return BookingPreview(
         outcome=Outcome(meeting, blocking, declined={}),
         skipped=[],
         dropped=[],
         invited_again=[other.name for other in meeting.participants.values() if other.name in declined_names],
+        busy_optional_names=sorted(left_out - declined_names),
     )
 
 

@@ -1,6 +1,6 @@
 """Preview a new or moved page booking, and compute the dates on which to search for a new time."""
 
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from datetime import date, datetime
 
 from django.utils import timezone
@@ -22,12 +22,16 @@ class BookingPreview:
         skipped: The meetings of a series at which the organizer is busy. The `outcome` skips them.
         dropped: The meetings of the old series that have no counterpart in the new one.
         invited_again: The names of those who had declined, and are free at the new time.
+        busy_optional_names: The optional attendees whom the `outcome` leaves out, because they are not free.
+        hidden_names: The attendees whom it leaves out, because the organizer may no longer see when they are free.
     """
 
     outcome: Outcome
     skipped: list[Slot]
     dropped: list[Slot]
     invited_again: list[str]
+    busy_optional_names: list[str]
+    hidden_names: list[str] = field(default_factory=list)
 
     @property
     def event(self) -> Event:
@@ -35,7 +39,8 @@ class BookingPreview:
 
     @property
     def needs_confirmation(self) -> bool:
-        return bool(self.outcome.blocking or self.outcome.declined or self.skipped or self.dropped)
+        left_out = self.busy_optional_names or self.hidden_names
+        return bool(self.outcome.blocking or self.outcome.declined or self.skipped or self.dropped or left_out)
 
     @property
     def dispensable_names(self) -> list[str]:
@@ -69,6 +74,11 @@ def preview_booking(old: EventAggregate, new: EventAggregate) -> BookingPreview:
         skipped=skipped,
         dropped=changes.compute_dropped_meetings(old.event, new.event),
         invited_again=[participants[name].name for name in participants if name in old.declined_participants],
+        busy_optional_names=[
+            other.name
+            for name, other in new.participants.items()
+            if other.is_optional and name not in participants and name not in old.declined_participants
+        ],
     )
 
 

@@ -128,7 +128,7 @@ def build_rescheduled(
     event, now = aggregate.event, timezone.now()
     if not event.is_running_as(slot, series, now):
         event = changes.carry_moved_dates(event, replace(event, slot=slot, series=series), now)
-    new = _build_with_schedule(aggregate, event, credentials)
+    new = _build_with_schedule(aggregate, event, credentials, without)
     validate_schedule_change(aggregate.event, new.event, now)
     for name in without:
         if participant := new.get_participant(name):
@@ -137,13 +137,15 @@ def build_rescheduled(
     return new
 
 
-def _build_with_schedule(aggregate: EventAggregate, event: Event, credentials: Credentials) -> EventAggregate:
+def _build_with_schedule(
+    aggregate: EventAggregate, event: Event, credentials: Credentials, without: Collection[str] = ()
+) -> EventAggregate:
     """Return the aggregate with exactly the slot and the series of `event`."""
     credentials.check_can_change(aggregate)
     if event.slot is None and not event.rules.can_reopen:
         raise Conflict("A booking cannot be reopened. Delete the event to cancel it.")
     if event.slot and not event.rules.takes_responses:
-        return build_rescheduled_booking(aggregate, event.slot, event.series, credentials.caller)
+        return build_rescheduled_booking(aggregate, event.slot, event.series, credentials.caller, without)
     validate_series(event)
     return changes.reschedule(aggregate, event, timezone.now())
 

@@ -25,6 +25,20 @@ def format_warnings(preview: BookingPreview, tz: ZoneInfo) -> list[str]:
             len(declined),
         )
         warnings += [*format_conflicts(declined, tz), result % {"names": format_truncated_list(list(declined))}]
+    if names := preview.busy_optional_names:
+        warning = ngettext(
+            "%(names)s is optional and isn’t free then, so the meeting takes place without them.",
+            "%(names)s are optional and aren’t free then, so the meeting takes place without them.",
+            len(names),
+        )
+        warnings.append(warning % {"names": format_truncated_list(names)})
+    if names := preview.hidden_names:
+        warning = ngettext(
+            "%(names)s no longer shares their availability with you, so the meeting takes place without them.",
+            "%(names)s no longer share their availability with you, so the meeting takes place without them.",
+            len(names),
+        )
+        warnings.append(warning % {"names": format_truncated_list(names)})
     return warnings + format_dropped_meetings(preview.dropped, tz)
 
 

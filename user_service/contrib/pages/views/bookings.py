@@ -65,8 +65,10 @@ class BookingCreateView(PageView):
         preview = _preview(booking)
         if preview and not set(_get_skipped_values(preview)) <= set(request.POST.getlist("skip")):
             return self._render(booking, key, preview, status=HTTPStatus.CONFLICT)
+        scheduled = preview.event if preview else booking.event
+        event = replace(booking.event, slot=scheduled.slot, series=scheduled.series)
         try:
-            saved = services.save_booking(booking.with_event(preview.event) if preview else booking)
+            saved = services.save_booking(booking.with_event(event))
         except NotFree as exc:
             return self._render(booking, key, conflict=exc.page_message, status=exc.status_code)
         confirmation_url = _build_last_date_url(saved.event, booking.event)
@@ -97,6 +99,7 @@ class BookingCreateView(PageView):
             booking = replace(booking, title="")
         return services.build_booking(
             booking,
+            serializer.validated_data["optional_attendees"],
             caller=caller,
             visitor_email=get_visitor_email(request),
             key=key,
@@ -114,7 +117,8 @@ class BookingCreateView(PageView):
         event = booking.event
         participants = booking.participants.values()
         find_query: dict[str, Any] = {
-            "attendees": [participant.email for participant in participants],
+            "attendees": [participant.email for participant in participants if not participant.is_optional],
+            "optional_attendees": [participant.email for participant in participants if participant.is_optional],
             "duration": event.duration,
         }
         if event.series:
@@ -133,7 +137,7 @@ class BookingCreateView(PageView):
             "error": error,
             "warnings": format_warnings(preview, event.tz) if preview else [],
             "skipped_values": _get_skipped_values(preview) if preview else [],
-            "query_string": urlencode(find_query, doseq=True),
+            "query_string": self.request.GET.get("search") or urlencode(find_query, doseq=True),
         }
         return self.render_to_response(context, status=status)
 
@@ -159,9 +163,7 @@ def _build_summary(booking: EventAggregate) -> MeetingSummary:
 
 
 def _preview(booking: EventAggregate) -> BookingPreview | None:
-    """Return which dates of a series are declined or skipped. None for a single meeting or a blocked series."""
-    if booking.event.series is None:
-        return None
+    """Return who is left out, and which dates of a series are declined or skipped. None if someone blocks it."""
     preview = preview_booking(EventAggregate(booking.event), booking)
     return None if preview.outcome.blocking else preview
 

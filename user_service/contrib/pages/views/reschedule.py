@@ -1,6 +1,7 @@
 """Move a booking to a time that *Find a time* has suggested, or that the organizer has typed."""
 
 import hashlib
+from collections.abc import Sequence
 from dataclasses import replace
 from datetime import date
 from http import HTTPStatus
@@ -19,7 +20,8 @@ from common.web.links import get_page_url
 from user_service.contrib.events import store as event_store
 from user_service.contrib.events.formatting import format_series_exceptions, format_truncated_list
 from user_service.contrib.events.models import EventAggregate
-from user_service.contrib.events.services.booking import check_can_book, get_reinvitable_participants
+from user_service.contrib.events.models.changes import keeps_upcoming_meetings
+from user_service.contrib.events.services.booking import filter_bookable, get_reinvitable_participants
 from user_service.contrib.events.services.changes import check_outcome
 from user_service.contrib.events.services.moves import extract_date, move_date, preview_move
 from user_service.contrib.events.services.rescheduling import BookingPreview, compute_search_dates, preview_booking
@@ -34,6 +36,7 @@ from user_service.contrib.pages.forms.schedule import parse_series_date
 from user_service.contrib.pages.paths import event_path, series_date_path
 from user_service.contrib.pages.permissions import require_organizer
 from user_service.contrib.pages.views.base import EventPageView
+from user_service.exceptions import HiddenUsers
 
 
 class RescheduleView(EventPageView):
@@ -51,7 +54,11 @@ class RescheduleView(EventPageView):
         shown = _get_shown_meeting(request, aggregate)
         if "start" in request.GET:
             form = RescheduleForm.from_suggestion(shown.event, request.GET)
-            if preview := _preview(request, aggregate, form):
+            preview = _preview(request, aggregate, form)
+            if preview and keeps_upcoming_meetings(shown.event, preview.event, timezone.now()):  # an outdated search
+                form.add_error(None, gettext("This is the current time."))
+                return _render(request, shown, form)
+            if preview:
                 _report_conflicts(form, preview)
             return _render(request, shown, form, preview)
         find_url = get_page_url(request, "find")
@@ -91,12 +98,24 @@ def _get_shown_meeting(request: HttpRequest, aggregate: EventAggregate) -> Event
 
 def _preview(request: HttpRequest, aggregate: EventAggregate, form: RescheduleForm) -> BookingPreview | None:
     """Return the consequences of the form's time. If that time is not valid, the form has the errors instead."""
-    credentials = get_credentials(request)
-    if day := _get_moved_date(request):
-        return form.save(lambda: preview_move(aggregate, day, form.slot, credentials))
-    return form.save(
-        lambda: preview_booking(aggregate, build_rescheduled(aggregate, form.slot, form.series, credentials))
-    )
+    credentials, day = get_credentials(request), _get_moved_date(request)
+
+    def preview_without(names: Sequence[str]) -> BookingPreview:
+        if day:
+            return preview_move(aggregate, day, form.slot, credentials, names)
+        return preview_booking(aggregate, build_rescheduled(aggregate, form.slot, form.series, credentials, names))
+
+    def preview() -> BookingPreview:
+        try:
+            return preview_without([])
+        except HiddenUsers as exc:
+            hidden = [other for other in aggregate.user_participants if other.email in exc.extra["hidden_attendees"]]
+            if any(map(aggregate.event.is_organized_by, hidden)):
+                raise
+            names = [participant.name for participant in hidden]
+            return replace(preview_without(names), hidden_names=names)
+
+    return form.save(preview)
 
 
 def _save(request: HttpRequest, preview: BookingPreview) -> HttpResponse:
@@ -106,7 +125,8 @@ def _save(request: HttpRequest, preview: BookingPreview) -> HttpResponse:
         move_date(event.id, day, slot, credentials, without=[*preview.dispensable_names, *event.withdrawn_names])
         path, flash = series_date_path(event.id, day), cookies.Flash.DATE_MOVED
     else:
-        reschedule_booking(event.id, event.slot, event.series, credentials, preview.dispensable_names)
+        without = [*preview.dispensable_names, *preview.hidden_names]
+        reschedule_booking(event.id, event.slot, event.series, credentials, without)
         path, flash = event_path(event.id), cookies.Flash.RESCHEDULED
     response = HttpResponseRedirect(path)
     cookies.set_flash(request, response, event.id, flash)
@@ -123,16 +143,18 @@ def _fingerprint(preview: BookingPreview) -> str:
     """Identify the warnings, so that a confirmation does not cover any that appear later."""
     outcome = preview.outcome
     warnings = (sorted(outcome.blocking.items()), sorted(outcome.declined.items()), preview.skipped, preview.dropped)
-    return hashlib.sha256(repr(warnings).encode()).hexdigest()[:16]
+    left_out = (preview.busy_optional_names, preview.hidden_names)
+    return hashlib.sha256(repr((warnings, left_out)).encode()).hexdigest()[:16]
 
 
 def _build_search_params(request: HttpRequest, aggregate: EventAggregate) -> QueryDict | None:
     """Return the query of *Find a time*, or None if the booking has no attendees. Those who declined are optional."""
     event, caller, now = aggregate.event, get_credentials(request).caller, timezone.now()
-    check_can_book(caller, aggregate)  # the URL reveals the attendees' emails
-    required = [participant.email for participant in aggregate.user_participants]
-    optional = [participant.email for participant in get_reinvitable_participants(caller, aggregate)]
-    if not required:  # everyone has declined, but a search needs required attendees
+    attendees = filter_bookable(caller, aggregate.user_participants)  # the URL reveals their emails
+    required = [participant.email for participant in attendees if not participant.is_optional]
+    optional = [participant.email for participant in attendees if participant.is_optional]
+    optional += [participant.email for participant in get_reinvitable_participants(caller, aggregate)]
+    if not required:  # a search needs required attendees
         required, optional = optional, []
     current = event.regular.next_meeting(now)
     if not (current and required):
@@ -187,12 +209,18 @@ def _render(
         )
     elif preview and not preview.outcome.blocking:
         new_summary = build_summary(preview.outcome.aggregate, tz.key)
+        still_declined = [
+            participant.name
+            for name, participant in aggregate.declined_participants.items()
+            if name not in preview.outcome.aggregate.participants
+        ]
         context.update(
             summary=replace(new_summary, current_time=summary.time, place="", organizer=""),
             has_new_time=True,
             sends_emails=subscriptions.is_available() and bool(aggregate.recipients),
             exceptions=format_series_exceptions(preview.event, tz, now),
             invited_again=join_words(preview.invited_again) if preview.invited_again else "",
+            declined_groups=[(False, join_words(still_declined), len(still_declined))] if still_declined else [],
             warnings=format_warnings(preview, tz),
             fingerprint=_fingerprint(preview),
         )
