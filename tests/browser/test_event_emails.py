@@ -41,7 +41,11 @@ def test_participants_subscribe_to_emails_and_unsubscribe(browser: Browser, tmp_
         read_link()  # she deletes this email by mistake, and asks again
         page.get_by_role("link", name="Continue").click()
         page.get_by_text("Email me about this poll").click()
-        page.get_by_label("Your email").fill("ann@example.org")
+        page.get_by_label("Your email").fill("ann@example")
+        page.get_by_role("button", name="Email me").click()
+        expect(page.get_by_role("alert")).to_have_text("Enter a valid email address.")
+        expect(page.get_by_role("textbox")).to_have_value("ann@example")
+        page.get_by_role("textbox").fill("ann@example.org")
         page.get_by_role("button", name="Email me").click()
         expect(page.get_by_role("heading", name="Check your inbox")).to_be_visible()
 

@@ -1,5 +1,6 @@
 """Subscribe to the emails of an event, and unsubscribe from them."""
 
+from http import HTTPStatus
 from typing import Any
 
 from django.http import HttpRequest, HttpResponse
@@ -92,7 +93,10 @@ class SubscriptionView(ConfirmView):
             return super().get(self.request, event_id)  # the visitor has to respond first
 
         credentials.check_rate_limit(RateLimit.EMAIL)
-        email = _parse_email(self.request.POST.get("email", ""))
+        try:
+            email = parse_email(self.request.POST.get("email", ""))
+        except ValidationError:
+            return self._render_invalid_email(aggregate)
         if not subscriptions.is_available():
             raise InvalidRequest(gettext("This site sends no email."))
 
@@ -120,6 +124,18 @@ class SubscriptionView(ConfirmView):
         text = gettext("Open the link in our email to %(email)s. Check your spam folder, too.")
         return self._render_inbox_message(gettext("Check your inbox"), text % {"email": email})
 
+    def _render_invalid_email(self, aggregate: EventAggregate) -> HttpResponse:
+        data = self.request.POST
+        context = {
+            "title": gettext("Your email"),
+            "event": aggregate.event,
+            "summary": self.build_summary(aggregate),
+            "email": data.get("email", ""),
+            "hidden_fields": {name: data[name] for name in ("as", "count") if name in data},
+            "error": gettext("Enter a valid email address."),
+        }
+        return render(self.request, "user_service/event_email_form.html", context, status=HTTPStatus.BAD_REQUEST)
+
     def _render_inbox_message(self, title: str, text: str) -> HttpResponse:
         """Always name the limit. Reporting that it is reached would reveal what others have requested."""
         limit = gettext("An address gets at most %(count)s such emails a day.") % {"count": MAX_OPT_INS_PER_DAY}
@@ -138,13 +154,6 @@ def _get_participant_key(aggregate: EventAggregate, key: str | None) -> str:
     A participant who is identified by their login may have a key cookie that matches no participant.
     """
     return key if key and Credentials(key=key).get_own_participant(aggregate) else ""
-
-
-def _parse_email(text: str) -> str:
-    try:
-        return parse_email(text)
-    except ValidationError:
-        raise InvalidRequest(gettext("Enter a valid email address.")) from None
 
 
 def _parse_response_count(text: str) -> int:
