@@ -1,3 +1,3 @@
 """Code that all services share."""
 
-__version__ = "1.26"
+__version__ = "2.0"

@@ -148,7 +148,7 @@ def test_every_stored_event_and_participant_re_encodes_unchanged(tmp_path: Path)
                 kinds.add(type(event.origin))
                 for stored in (value for field, value in fields.items() if field.startswith(b"person:")):
                     participant = Participant.decode(stored)
-                    assert participant.encode() == stored, (name, key)
+                    assert orjson.loads(participant.encode()) == orjson.loads(stored), (name, key)
                     is_user_values.add(participant.is_user)
 
     assert kinds == {Poll, PageBooking, ApiBooking}

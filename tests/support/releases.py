@@ -1,5 +1,6 @@
 """Services of earlier releases, taken from the Git history."""
 
+import re
 import subprocess
 from pathlib import Path
 
@@ -8,7 +9,7 @@ import pytest
 from tests.support.servers import ROOT, Service
 
 # The only release that has to run beside this one: a rolling upgrade and a rollback span one release.
-PREVIOUS_RELEASE = "91e447d4"
+PREVIOUS_RELEASE = "d58cc3e0"
 
 
 class OldService(Service):
@@ -29,3 +30,8 @@ def unpack_release(commit: str, folder: Path) -> Path:
     folder.mkdir(exist_ok=True)
     subprocess.run(["tar", "--extract", "--directory", str(folder)], input=archive.stdout, check=True)
     return folder
+
+
+def list_earlier_releases():
+    """Return the version and the commit of each row in the changelog's table, the newest first."""
+    return re.findall(r"^\| (\S+) \| \S+ \| `(\w+)` \|", (ROOT / "CHANGELOG.md").read_text(), re.MULTILINE)

@@ -1,6 +1,5 @@
 """Services of this release together with those of the previous one, as during an upgrade or a rollback."""
 
-import re
 from collections.abc import Iterator
 from contextlib import ExitStack
 from pathlib import Path
@@ -12,8 +11,8 @@ import requests
 from common import __version__
 from tests.support.factories import ALWAYS, create_user
 from tests.support.pages import read_form
-from tests.support.releases import PREVIOUS_RELEASE, OldService, unpack_release
-from tests.support.servers import ROOT, Redis, Service
+from tests.support.releases import PREVIOUS_RELEASE, OldService, list_earlier_releases, unpack_release
+from tests.support.servers import Redis, Service
 
 pytestmark = pytest.mark.long
 
@@ -66,8 +65,7 @@ def mixed_system(request: pytest.FixtureRequest, release: Path, user_services: t
 
 
 def test_old_services_run_the_release_before_this_one_in_the_changelog(user_services: tuple[str, str]) -> None:
-    released = re.findall(r"^## (.+)\n\n.*commit `(\w+)`", (ROOT / "CHANGELOG.md").read_text(), re.MULTILINE)
-    version, commit = next(entry for entry in released if entry[0] != __version__)
+    version, commit = list_earlier_releases()[0]
 
     versions = [requests.get(f"{url}/health", timeout=30).json()["version"] for url in user_services]
 

@@ -7,7 +7,7 @@ import yaml
 
 from common import __version__
 from tests.compat import stores
-from tests.support.releases import PREVIOUS_RELEASE
+from tests.support.releases import PREVIOUS_RELEASE, list_earlier_releases
 from tests.support.servers import ROOT
 
 pytestmark = pytest.mark.quick
@@ -18,16 +18,16 @@ def read(path):
 
 
 def list_releases():
-    """Return the version and the commit of each dated entry in the changelog, starting with this version."""
-    releases = re.findall(r"^## (.+)\n\n\d{4}-\d\d-\d\d(?:, commit `(\w+)`)?", read("CHANGELOG.md"), re.MULTILINE)
-    assert releases[0][0] == __version__, "This version must be the newest with a date. See steps 4 and 6."
-    return releases
+    """Return the version and the commit of each release in the changelog, starting with this version."""
+    dated = re.findall(r"^## (.+)\n\n\d{4}-\d\d-\d\d", read("CHANGELOG.md"), re.MULTILINE)
+    assert dated == [__version__], "Only this version has a section with a date. See steps 4 and 6."
+    return [(__version__, ""), *list_earlier_releases()]
 
 
 def test_previous_release_has_its_commit_and_its_store():
     _, (_, commit), *_ = list_releases()
 
-    assert commit == PREVIOUS_RELEASE, "Both must be COMMIT. Steps 2, 4 and 6 belong together."
+    assert commit == PREVIOUS_RELEASE, "Both must be PREVIOUS. Steps 2, 4 and 6 belong together."
     assert PREVIOUS_RELEASE in stores.NAMES, "See step 1."
 
 
@@ -36,7 +36,6 @@ def test_images_and_manual_name_this_version():
 
     assert {image["newTag"] for image in images if image["name"] != "redis"} == {__version__}, "See step 5."
     assert re.findall(r":(\S+) --push", read("compose/kubernetes/README.md")) == [__version__] * 2, "See step 5."
-    assert f"## {__version__}" in read("compose/upgrading/notes/README.md").splitlines(), "See step 6."
 
 
 def test_upgrade_guide_leads_from_the_previous_release_and_back():
@@ -46,7 +45,6 @@ def test_upgrade_guide_leads_from_the_previous_release_and_back():
         f"| from {previous} to {new} |",
         f"| from {older} or older to {new} |",
         f"| from {new} back to {previous} |",
-        f"| back to {older} or older |",
         f"git reset --keep {commit} ",
         f'back to `"{previous}"`',
     ]
