@@ -23,7 +23,7 @@ DORA = "dora@example.org"
 NEW_PASSWORD = "new-secret"
 EVERYWHERE = ["Meetings", "My week", "poll", "common", "suggest"]
 UP_TO_DATE = "//*[@data-calendar='Calendar']//p[contains(., 'Up to date.')]"
-POLL_NOTE = "Someone’s calendar isn’t fully synced, so they may be busy at these times."
+POLL_NOTE = "Someone’s calendar isn’t fully synced, which can block free times or hide appointments."
 
 
 @pytest.fixture(scope="module", params=["open", "token"])

@@ -113,7 +113,10 @@ export async function renderSuggestions(result, groupData, formatters) {
   // are omitted if there is a better one.
   const minCount = Math.max(participants.length / 2, Math.min(result.suggestions[0]?.available_count ?? 0, 2));
   const suggestions = result.suggestions.filter(({ available_count: count }, index) => index === 0 || count >= minCount);
-  if (!suggestions.length) return [gettext("No time suits enough people yet.")];
+  // For an event, `partial` stands for every kind of incomplete calendar, and names nobody.
+  const calendarText = gettext("Someone’s calendar isn’t fully synced, which can block free times or hide appointments.");
+  const calendarNote = result.calendars?.partial.length ? createElement("p", { className: "small" }, calendarText) : "";
+  if (!suggestions.length) return [calendarNote, gettext("No time suits enough people yet.")];
   const listOccurrences = repeat ? (series) => listMeetings(series, repeat, parseEventTime) : undefined;
   if (hasIfNeeded) await addIfNeededNames(result, suggestions, listOccurrences);
   const canSchedule = Boolean(document.getElementById("agree"));
@@ -142,10 +145,6 @@ export async function renderSuggestions(result, groupData, formatters) {
     return item;
   });
   const list = createElement("ol", { className: "rows" }, ...items);
-  // For an event, `partial` stands for every kind of incomplete calendar, and names nobody.
-  const calendarNote = result.calendars?.partial.length
-    ? createElement("p", { className: "small" }, gettext("Someone’s calendar isn’t fully synced, so they may be busy at these times."))
-    : "";
   if (!canSchedule) return [calendarNote, list];
   // From these, the server learns whom the list has shown as free.
   const known = createElement("input", { type: "hidden", name: "known", value: participants.join("/") });
