@@ -42,3 +42,10 @@ def test_compact_endpoints_are_tagged_as_internal(client: APIClient) -> None:
     assert internal == {"/users/availability/query", *(["/events/query"] if is_enabled("events") else [])}
     assert document["tags"][-1]["name"] == "internal"
     assert "among themselves" in document["tags"][-1]["description"]
+
+
+def test_document_is_the_same_whoever_requests_it_first(client: APIClient) -> None:
+    document = client.get("/schema?format=json&lang=de&version=7", HTTP_ACCEPT_LANGUAGE="fr").content
+
+    assert client.get("/schema?format=json").content == document
+    assert client.get("/schema").content.startswith(b"openapi: 3.1")
