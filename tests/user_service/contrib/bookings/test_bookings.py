@@ -233,13 +233,31 @@ def test_own_invitation_in_a_calendar_is_not_a_conflict(
     assert book("two", hour(12), cleo).status_code == 409
 
 
+def count_round_trips() -> int:
+    [count] = re.findall(r'w2meet_downstream_seconds_count{service="redis"} (\S+)', render_metrics().decode())
+    return int(float(count))
+
+
+@pytest.mark.parametrize("path", [f"/bookings?attendees={ANN}&", f"/users/{ANN}/meetings?"])
+def test_list_loads_its_events_together(client: APIClient, book: Any, path: str) -> None:
+    for day in range(10, 13):
+        for start in range(9, 19):
+            slot = {"start": f"2030-01-{day}T{start:02}:00:00Z", "end": f"2030-01-{day}T{start:02}:30:00Z"}
+            assert book(f"{day}-{start}", slot).status_code == 201
+
+    counts, starts = {}, {}
+    for limit in (2, 20, 100):
+        before = count_round_trips()
+        results = client.get(f"{path}start=2030-01-10&limit={limit}").json()["results"]
+        counts[limit], starts[limit] = count_round_trips() - before, [item["start"] for item in results]
+
+    assert counts[2] == counts[20] == counts[100] - 2  # a second batch of events, and their users
+    assert starts[100] == sorted(set(starts[100]))
+    assert (len(starts[100]), starts[20], starts[2]) == (30, starts[100][:20], starts[100][:2])
+
+
 def test_requests_to_redis_do_not_grow_with_the_group(book: Any, create_user: Any) -> None:
     singers = [create_user(f"singer{number}@example.org", availability=ALWAYS)["email"] for number in range(20)]
-
-    def count_round_trips() -> int:
-        return int(
-            float(re.findall(r'w2meet_downstream_seconds_count{service="redis"} (\S+)', render_metrics().decode())[0])
-        )
 
     counts = []
     for start, attendees in ((10, (ANN, BEN)), (12, (ANN, BEN, *singers))):

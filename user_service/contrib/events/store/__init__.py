@@ -30,6 +30,7 @@ from user_service.contrib.events.store.reads import (
     get_or_none,
     get_revisions,
     iter_id_pages,
+    iter_many,
 )
 from user_service.contrib.events.store.writes import delete, save_local_times, update, update_for_user_change
 
@@ -53,6 +54,7 @@ __all__ = [
     "get_stalled_event_ids",
     "get_user_poll_ids",
     "iter_id_pages",
+    "iter_many",
     "release_lease",
     "save_local_times",
     "update",
