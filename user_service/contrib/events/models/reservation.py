@@ -1,6 +1,6 @@
 """The time that an event reserves in a user's calendar."""
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from enum import StrEnum
 from typing import NamedTuple
 
@@ -53,3 +53,14 @@ def decode_reservations(slots: Mapping[str, Slot]) -> list[Reservation]:
         state = _STATES_BY_MARKER[rest.removesuffix(suffix)]
         reservations.append(Reservation(event_id, slot, state, suffix))
     return reservations
+
+
+def split_reservations(
+    slots: Mapping[str, Slot], event_ids: Collection[str]
+) -> tuple[list[Reservation], dict[str, Slot]]:
+    """Return the reservations of these events, and the other slots by their stored key. A user can have thousands."""
+    own = {key: slots[key] for key in slots if key[:ID_LENGTH] in event_ids}
+    others = dict(slots)
+    for key in own:
+        del others[key]
+    return decode_reservations(own), others

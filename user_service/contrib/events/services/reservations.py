@@ -26,7 +26,7 @@ from functools import partial
 
 from common.api.exceptions import ServiceUnavailable
 from common.clock import current_minute
-from common.domain.intervals import Intervals, clip, intersect, merge, subtract
+from common.domain.intervals import FOREVER, Intervals, clip, intersect, merge, subtract
 from common.domain.timezones import MINUTE, get_timezone
 from user_service.contrib.calendars import store as calendar_store
 from user_service.contrib.calendars.copies import SHORTEST_DAY_MINUTES, exclude_copies
@@ -43,6 +43,7 @@ from user_service.contrib.events.models import (
     decode_reservations,
     encode_reservations,
     round_to_day,
+    split_reservations,
 )
 from user_service.contrib.events.store import Lease
 from user_service.models import User
@@ -154,8 +155,8 @@ def get_other_reservations(event_id: str, emails: Sequence[str], start: int, end
     start = max(start, current_minute())
     taken = {}
     for email, calendar in calendar_store.get_reservations_calendars(emails).items():
-        others = [each for each in decode_reservations(calendar.reservations) if each.event_id != event_id]
-        if slots := merge(each.slot for each in others if each.start < end and each.end > start):
+        _, others = split_reservations(calendar.reservations, [event_id])
+        if slots := merge(_filter_slots(others, start, end)):
             taken[email] = slots
     return taken
 
@@ -176,14 +177,16 @@ def get_other_busy_intervals(
     The user's external calendars may contain copies of these events, which `exclude_copies` recognizes. Nothing is a
     copy at a time at which the user was already busy when the event was scheduled.
     """
+    if not slots:
+        return []
     own, others = _split_reservations(calendars, event_ids)
     prior_conflicts = _slots_in_state(own, ReservationState.PRIOR_CONFLICT)
     own_slots = [slot for slot in _slots_in_state(own, ReservationState.CONFIRMED) if slot not in prior_conflicts]
     vacated = [(changed_at, slot) for changed_at, slot in past_slots if not clip(prior_conflicts, *slot)]
-    reserved = [reservation.slot for reservation in (*own, *others)]
+    reserved = [*(reservation.slot for reservation in own), *others.values()]
 
-    now = current_minute()
-    busy = [reservation.slot for reservation in others if reservation.end > now]
+    first_start, last_end = min(start for start, _ in slots), max(end for _, end in slots)
+    busy = _filter_slots(others, max(first_start, current_minute()), last_end)
     for name, calendar in calendars.items():
         if name != RESERVATIONS_CALENDAR:
             busy += exclude_copies(calendar, own_slots, vacated, reserved)
@@ -215,18 +218,18 @@ def _write_reservations(lease: Lease, emails: Sequence[str], held_slots: Mapping
 
     def edit(user: User, calendars: Mapping[str, Calendar]) -> Calendar | None:
         own, others = _split_reservations(calendars, [lease.event_id])
-        reservations = list(others)
+        reservations = []
         if lease.aggregate:
-            reservations += _build_scheduled_reservations(lease.aggregate, user, calendars, own, now)
-        reservations = [reservation for reservation in reservations if reservation.end > oldest_end]
+            scheduled = _build_scheduled_reservations(lease.aggregate, user, calendars, own, now)
+            reservations += [reservation for reservation in scheduled if reservation.end > oldest_end]
         held = held_slots.get(user.email, ())
         if lease.aggregate:
             held = [lease.aggregate.event.localize_slot(slot, user.timezone) for slot in held]
         reservations += _build_reservations(lease.event_id, held, ReservationState.HELD)
-        if not reservations:
+        stored = {key: slot for key, slot in others.items() if slot[1] > oldest_end} | encode_reservations(reservations)
+        if not stored:
             return None
-        busy = merge(reservation.slot for reservation in reservations if reservation.end > now)
-        return Calendar.for_reservations(encode_reservations(reservations), busy=busy, as_of=now)
+        return Calendar.for_reservations(stored, busy=merge(_filter_slots(stored, now, FOREVER)), as_of=now)
 
     # `extend_lease` checks the lease between reading and writing the calendars. If another process acquires it after
     # that check, it either overwrites this write, or writes first and so causes a retry.
@@ -272,13 +275,14 @@ def _build_reservations(event_id: str, slots: Sequence[Slot], state: Reservation
 
 def _split_reservations(
     calendars: Mapping[str, Calendar], event_ids: Collection[str]
-) -> tuple[list[Reservation], list[Reservation]]:
-    """Return a user's reservations for these events, and those for all other events."""
+) -> tuple[list[Reservation], dict[str, Slot]]:
     calendar = calendars.get(RESERVATIONS_CALENDAR)
-    reservations = decode_reservations(calendar.reservations) if calendar else []
-    own = [reservation for reservation in reservations if reservation.event_id in event_ids]
-    others = [reservation for reservation in reservations if reservation.event_id not in event_ids]
-    return own, others
+    return split_reservations(calendar.reservations if calendar else {}, event_ids)
+
+
+def _filter_slots(slots: Mapping[str, Slot], start: int, end: int) -> list[Slot]:
+    """Return the stored slots that end after `start` and begin before `end`."""
+    return [slot for slot in slots.values() if slot[1] > start and slot[0] < end]
 
 
 def _slots_in_state(reservations: Sequence[Reservation], state: ReservationState) -> list[Slot]:
