@@ -60,7 +60,7 @@ def test_case_and_spaces_of_a_name_do_not_matter(client, cell, name):
     assert get_timezone(client) == name
 
 
-@pytest.mark.parametrize("cell", ["Mountain Time - Tucson", "PST", "est", "UTC+1"])
+@pytest.mark.parametrize("cell", ["Mountain Time - Tucson", "PST", "PT", "Eastern", "est", "UTC+1"])
 def test_unclear_time_zone_is_a_bad_row(client, cell):
     assert "line 2: timezone: " in import_lines("Name,Email,Zone", f"IDA,{cell}", code=1)
     assert get_timezone(client) is None

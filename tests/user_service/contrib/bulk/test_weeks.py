@@ -41,6 +41,9 @@ def test_column_of_hours_is_found_by_a_word_in_its_header(client, header):
         ("Mon start,Mon end,Tue start,Tue end / 9:00,12:00,,", MORNING),
         ("Mon,Tue / 9-12, / 14-17,", SPLIT_DAY),
         ("Mon,Tue / off,-", ""),
+        ("Mo,Di,Mi,Do,Fr / 9-12,9-12,,,", TWO_MORNINGS),
+        ("M,T,W,T,F,S,S / 9-12,9-12,,,,,", TWO_MORNINGS),
+        ("When do you usually work? / Mon 9-12", MORNING),
         ("Day,From,To / Monday,9:00,12:00 / Mon,2 PM,5 PM", SPLIT_DAY),
         ("Day,From,To / Monday,9,12 / Tuesday,OFF, / Wednesday,,", MORNING),
         ('Working days,Start,End / "Mon, Tue",09:00:00,12:00:00', TWO_MORNINGS),
@@ -56,6 +59,8 @@ def test_column_of_hours_is_found_by_a_word_in_its_header(client, header):
     ],
 )
 def test_usual_layouts_are_read(client, table, expected):
+    import_table("Hours / Sun 9-12")
+
     assert "warning" not in import_table(table)
     assert get_week(client) == expected
 
@@ -71,6 +76,8 @@ def test_usual_layouts_are_read(client, table, expected):
         ("Availability,Schedule / Mon 9-12,Tue 9-12", "Several columns"),
         ("Hours,Mon,Tue / Mon 9-12,9-12,9-12", "Several columns"),
         ("Mo,Di,Mi / 9-12,9-12,9-12", "'Di' holds hours"),
+        ("Hours (PST) / Mon 9-12", "names a time zone"),
+        ("Mon UTC,Tue UTC / 9-12,9-12", "'Mon UTC' holds hours"),
         ("Pon,Wt / 9-12,9-12", "'Pon' holds hours"),
         ("Day,From,To,Lunch / Mon,9,17,12-13", "'Lunch' holds hours"),
         ("Date,Day,From,To / 2030-01-07,Mon,9,17", "has dates"),
@@ -98,6 +105,7 @@ def test_doubt_about_the_hours_stops_the_import(client, table, cause):
         ("Availability,Schedule / Tue 9-12,Mon 9-12", "Schedule", MORNING),
         ("Mon,Tue,Lunch / 9-12,9-12,12-13", "Mon", TWO_MORNINGS),
         ("Date,Day,From,To / 2030-01-07,Mon,9,12", "Day", MORNING),
+        ("Monday (GMT+1) / 9-12", "'Monday (GMT+1)'", MORNING),
         ("Days,Slot / Mon,9-12", "Slot", MORNING),
         ("Duty,Start,End / Mon,9:00,12:00", "Start", MORNING),
     ],
@@ -105,12 +113,14 @@ def test_doubt_about_the_hours_stops_the_import(client, table, cause):
 def test_offered_option_chooses_the_layout_of_its_column(client, table, column, expected):
     assert f"--availability-column {column} " in import_table(table, code=1)
 
-    import_table(table, options=["--availability-column", column])
+    import_table(table, options=["--availability-column", column.strip("'")])
 
     assert get_week(client) == expected
 
 
-@pytest.mark.parametrize("table", ["Hours / 20", "Hours / 20-30", "Schedule / Full-time", "Monday,Tuesday / 8,yes"])
+@pytest.mark.parametrize(
+    "table", ["Hours / 20", "Hours / 20-30", "Schedule / Full-time", "Monday,Tuesday / 8,yes", "From,To / 2020,2024"]
+)
 def test_column_without_times_is_left_out(table):
     assert "Columns left out: " in import_table(table)
 
@@ -122,7 +132,7 @@ def test_column_without_times_is_left_out(table):
         ("Availability / Mon 9:10-12", "quarter of an hour"),
         ("Schedule / Di 9-12", "'Di' is no day"),
         ("Schedule / Mon 0900-1700", "Cannot read"),
-        ("Mon,Tue / 9-12,maybe", "Cannot read 'Tue maybe'"),
+        ("Mon,Tue / 9-12,maybe", "For a day off, write off"),
         ("Mon,Tue / 12-Sep,12-Sep", "Cannot read 'Mon 12-Sep'"),
         ("Mon,Tue,Wed / 9-12, 14-17,9-12,", "Put quotes"),
         ("Day,From,To / Mon,9,12 / 2030-01-08,9,12", "'2030-01-08' is a date"),
@@ -141,8 +151,11 @@ def test_person_with_a_bad_row_gets_no_part_of_a_week(client, table, message):
     assert get_week(client) is None
 
 
-def test_shift_without_a_person_keeps_back_only_the_person_above_it(client):
-    err = import_lines("Name,Email,Day,From,To", "IDA,Mon,9,12", ",,Tue,9,12", "Bo,bo@example.org,Mon,9,12", code=1)
+@pytest.mark.parametrize("person", [",", "Ida Holm,", "Ida Holm,ida@"])
+def test_shift_without_an_email_keeps_back_only_the_person_above_it(client, person):
+    rows = "IDA,Mon,9,12", f"{person},Tue,9,12", "Bo,bo@example.org,Mon,9,12", "Cy,,Mon,9,12"
+
+    err = import_lines("Name,Email,Day,From,To", *rows, code=1)
 
     assert f"line 2: {IDA} is not imported, because line 3 is bad." in err
     assert (get_week(client), get_week(client, "bo@example.org")) == (None, MORNING)
@@ -153,6 +166,17 @@ def test_first_column_of_time_stamps_marks_a_form_in_any_language(client):
     import_lines("Aikaleima,Name,Email,Hours", "7.1.2030 9:00:00,IDA,Tue 9-12", "7.1.2030 9:05:00,IDA,Mon 9-12")
 
     assert get_week(client) == MORNING
+
+
+@pytest.mark.parametrize(("header", "second_time"), [("Last updated", "9:05"), ("Exported", "9:00")])
+def test_other_times_in_the_first_column_mark_no_form(client, header, second_time):
+    import_lines(f"{header},Name,Email,Hours", "1/7/2030 9:00,IDA,Mon 9-12", f"1/7/2030 {second_time},IDA,Tue 9-12")
+
+    assert get_week(client) == TWO_MORNINGS
+
+
+def test_no_option_is_offered_that_would_drop_a_day():
+    assert "--availability-column Mo" not in import_table("Mo,Di,Fr / 9-12,9-12,9-12", code=1)
 
 
 def test_rows_add_up_across_batches_and_a_new_file_replaces_the_week(client):

@@ -69,7 +69,7 @@ def _read_table(table: Table, layout: Layout) -> Iterator[ImportRow]:
     serializer = OptionalNameImportSerializer()
     # Address books number their email columns: "E-mail 1", "E-mail 2".
     is_address_book = any(re.search(r"\d", column.header.text) for column in layout.person.emails)
-    previous_emails: list[str] = []
+    last_valid_values: dict[str, Any] = {}
     for csv_row in chain(table.first_rows, table.further_rows):
         if csv_row.may_be_heading and csv_row.follows_empty_row:
             yield ImportRow(csv_row.line, warnings=[f"{max(csv_row.cells)!r} is skipped as a heading."])
@@ -81,12 +81,18 @@ def _read_table(table: Table, layout: Layout) -> Iterator[ImportRow]:
         row.needs_timezone = "timezone" in layout.fields
         if "week" in row.values:
             row.hours = from_bitmask(row.values.pop("week"))
-        # A shift without a person is usually one more of the person above it.
-        owners = emails or ([] if layout.person.name.build(cells) else previous_emails)
         if row.errors and layout.week and any(cells[column.index] for column in layout.week.columns):
-            row.incomplete_emails = tuple(parse_email(email) for email in owners if is_valid_email(email))
-        previous_emails = owners
+            row.incomplete_emails = _find_owners(emails, layout.person.name.build(cells), last_valid_values)
+        last_valid_values = row.values or last_valid_values
         yield skip_if_without_email(row) if is_address_book else row
+
+
+def _find_owners(emails: list[str], name: str, above: dict[str, Any]) -> tuple[str, ...]:
+    """Return whose hours a bad row has. Without an email or another name, it continues the valid row `above` it."""
+    if valid_emails := tuple(parse_email(email) for email in emails if is_valid_email(email)):
+        return valid_emails
+    is_continuation = normalize_name(name) == above.get("name") or not (name or emails)
+    return (above["email"],) if above and is_continuation else ()
 
 
 def _extract_emails(layout: Layout, cells: list[str]) -> list[str]:
@@ -151,4 +157,6 @@ def _parse_hours(week: WeekLayout, cells: list[str]) -> tuple[Hours, list[str]]:
         # Unlike "Intervals", other headers often have remarks such as "flexible" below them, which cost no user.
         if week.column.header.kind != "intervals" and not has_range(week.build_text(cells)):
             return (), [f"The availability is not imported. {message}"]
+    elif message.startswith("Cannot read"):
+        message += " For a day off, write off."
     raise ValidationError({"intervals": [message]})

@@ -3,6 +3,7 @@
 import re
 from collections.abc import Sequence
 from functools import lru_cache
+from itertools import product, takewhile
 
 from common.domain.week import DAYS
 from user_service.contrib.bulk.readers.headers import normalize_words
@@ -37,6 +38,7 @@ _DAY_NAMES = "|".join(name for day in DAYS for name in (day, day[:3]))
 # After other digits, a range is the end of a phone number: "+49 30 1234-56".
 _STRAY_RANGE = r"(?<!\S)(?<!\d )(?<!\d\) )[\d.:]{1,5} ?[-–] ?\d\d?(?![\d-])"
 _DAY_OR_RANGE = re.compile(rf"\b(?:{_DAY_NAMES})s?\b|{_STRAY_RANGE}", re.IGNORECASE)
+_WORKING_DAYS = 5
 _START_LENGTH = 100  # parsing no more of a cell keeps a column of long notes fast
 
 
@@ -84,6 +86,16 @@ def find_weekdays(text: str) -> str:
         return parse_weekdays(text)
     except ValueError:
         return ""
+
+
+def find_abbreviated_week(headers: Sequence[str]) -> dict[int, str]:
+    """Return the days of headers such as M, T, W, T, F by their index. Only their order tells which days they are."""
+    for names, start in product((" ".join(DAYS), *_DAYS_IN_OTHER_LANGUAGES), range(len(headers))):
+        pairs = zip(headers[start:], names.split(), strict=False)
+        count = len(list(takewhile(lambda pair: pair[0] and pair[1].startswith(pair[0]), pairs)))
+        if count >= _WORKING_DAYS:
+            return {start + offset: DAYS[offset][:3].title() for offset in range(count)}
+    return {}
 
 
 def find_stray_hours(cells: Sequence[str], surplus: int) -> str | None:

@@ -17,6 +17,7 @@ _LIKE_A_TIMEZONE = re.compile(
     r"(?:Eastern|Central|Mountain|Pacific|Atlantic)(?: European)? Time\b",
     re.IGNORECASE,
 )
+_SHORT_US_NAME = re.compile("[ECMP]T|Eastern|Central|Mountain|Pacific", re.IGNORECASE)  # also states and sales regions
 
 
 def find_timezone_column(columns: list[Column], is_own: Callable[[Column], bool], *, has_week: bool) -> Column | None:
@@ -36,7 +37,17 @@ def find_timezone_column(columns: list[Column], is_own: Callable[[Column], bool]
 
 def _holds_timezones(column: Column) -> bool:
     has_iana_name = any("/" in value and _find_iana_name(value) for value in column.values)
-    return has_iana_name or is_usual(map(_LIKE_A_TIMEZONE.match, column.values))
+    is_us_zone = "zone" in column.words.split() and all(map(_SHORT_US_NAME.fullmatch, column.values or [""]))
+    return has_iana_name or is_us_zone or is_usual(map(_LIKE_A_TIMEZONE.match, column.values))
+
+
+def mentions_timezone(header: str) -> bool:
+    """Detect a header such as "Hours (PST)"."""
+    texts = [*re.findall(r"\((.*?)\)", header), *re.findall(r"[\w/]+", header)]
+    return any(
+        (_LIKE_A_TIMEZONE.match(text) and not text.islower()) or ("/" in text and _find_iana_name(text))
+        for text in texts
+    )
 
 
 @lru_cache(maxsize=1024)  # a file has few time zones, in every row

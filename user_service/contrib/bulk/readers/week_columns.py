@@ -8,6 +8,7 @@ from user_service.contrib.bulk.exceptions import ColumnError
 from user_service.contrib.bulk.readers import hour_values as values
 from user_service.contrib.bulk.readers.columns import Column
 from user_service.contrib.bulk.readers.headers import REMARK, normalize_words
+from user_service.contrib.bulk.readers.timezones import mentions_timezone
 from user_service.contrib.bulk.readers.values import is_usual
 from user_service.contrib.bulk.readers.week_layouts import DayColumns, ShiftColumns, Times, WeekColumn, WeekLayout
 
@@ -16,7 +17,7 @@ _HOURS = (
     r"avail\w*|free|intervals|hours|hrs|schedules?|shifts?|rota|roster|timetable|work(?:ing)? ?(?:times?|week|pattern)|"
     r"verfugbar\w*|(?:arbeits|buro|dienst|sprech)zeit(?:en)?|disponib\w*|horaires?|heures|horarios?"
 )
-_HOURS_WORD = re.compile(rf"\b(?:{_HOURS}|work(?:ing)?hours)\b")
+_HOURS_WORD = re.compile(rf"\b(?:{_HOURS}|work(?:ing)?hours|when .*work)\b")
 _NEGATION = re.compile(
     r"\b(?:not?|non|never|cannot|can t|except|off|out of|outside|after|busy|blocked|away|lunch|breaks?|quiet|class|"
     r"on call|unavail\w*|nicht|keine?|pas|hors|sin|indisponib\w*)\b"
@@ -33,6 +34,7 @@ _DAYS_WORD = re.compile(
     r"\b(?:(?:work(?:ing)?|week)?days?|(?:wochen|arbeits)?tage?|jours?|dias?|week(?:ly)?|which|do|of|the|s)\b"
 )
 _DATE_HEADERS = ("date", "datum", "fecha")
+_RECORD_HEADER = re.compile("creat|updat|modif|chang|edit|export")
 _TIMESTAMP_HEADER = re.compile(
     r"time ?stamp|submitted (?:at|on)|(?:submission|submit|completion) (?:date|time)|date submitted|zeitstempel|"
     "horodat|marca temporal|carimbo"
@@ -64,6 +66,12 @@ def find_week_layout(
     others = [column for column in unused if WeekColumn(column) not in filled]
     _validate_other_hours(layout, others)
     _validate_times_have_days(layout, others)
+    if layout and any(mentions_timezone(column.header.text) for column in layout.columns):
+        raise _build_error(
+            "A header of the hours names a time zone, but hours are stored in each user's own time zone. "
+            "If that is the same, choose the column. Without a column of time zones, also pass --timezone.",
+            [layout],
+        )
     # A column that is empty in the sample may have hours further down.
     return layout or next((WeekColumn(column) for column in labeled if not column.values), None)
 
@@ -72,8 +80,11 @@ def has_responses(columns: list[Column], layout: WeekLayout | None) -> bool:
     """Return whether the rows are a form's responses, each of which has a whole week and corrects earlier ones."""
     if isinstance(layout, ShiftColumns) and not any("," in values.find_weekdays(cell) for cell in layout.days.values):
         return False  # a response for each day
-    starts_with_timestamps = is_usual(values.has_date(cell) and ":" in cell for cell in columns[0].values)
-    return starts_with_timestamps or any(_TIMESTAMP_HEADER.search(column.words) for column in columns)
+    # Forms put their time stamps first, under a header in any language.
+    first = columns[0]
+    has_timestamps = is_usual(values.has_date(cell) and ":" in cell for cell in first.values)
+    is_form = has_timestamps and first.distinct_count == len(first.values) and not _RECORD_HEADER.search(first.words)
+    return is_form or any(_TIMESTAMP_HEADER.search(column.words) for column in columns)
 
 
 def _holds_weeks(column: Column) -> bool:
@@ -98,8 +109,9 @@ def _holds_ranges(column: Column) -> bool:
 
 def _find_day_layouts(columns: list[Column]) -> list[DayColumns]:
     by_days: dict[str, list[Column]] = defaultdict(list)
-    for column in columns:
-        days = _find_header_days(column.header.text)
+    abbreviated = values.find_abbreviated_week([column.words for column in columns])
+    for position, column in enumerate(columns):
+        days = abbreviated.get(position) or _find_header_days(column.header.text)
         if days and not _holds_days(column):  # "Weekday" may be above the days of shifts
             by_days[days].append(column)
     layout = DayColumns({days: _pair_columns(group) for days, group in by_days.items()})
@@ -109,7 +121,9 @@ def _find_day_layouts(columns: list[Column]) -> list[DayColumns]:
         for column in layout.columns
         for cell in column.values
     )
-    return [layout] if has_times else []
+    cells = [cell for column in layout.columns for cell in column.values]
+    has_only_days_off = len(by_days) > 1 and cells and all(map(values.is_day_off, cells))
+    return [layout] if has_times or has_only_days_off else []
 
 
 def _find_header_days(header: str) -> str:
@@ -168,10 +182,12 @@ def _validate_other_hours(layout: WeekLayout | None, others: list[Column]) -> No
             message += " If they are the rest of a week, put quotes around that week."
         raise _build_error(message, [*layouts, *map(WeekColumn, with_weeks)])
     if not isinstance(layout, WeekColumn) and len(with_ranges) > (0 if layout else 1):
+        indexes = [column.index for column in layout.columns] if isinstance(layout, DayColumns) else [0]
+        is_among_days = any(min(indexes) < column.index < max(indexes) for column in with_ranges)
         raise _build_error(
             f"The column {with_ranges[0].header.text!r} holds hours, but its header is no day. "
-            "If it is one, write it in English, such as Tuesday.",
-            layouts,
+            "If it is one, write only its name, in English, such as Tuesday.",
+            [] if is_among_days else layouts,
         )
     if isinstance(layout, ShiftColumns) and any(column.words in _DATE_HEADERS and column.values for column in others):
         raise _build_error("The table has dates, but the import stores hours for every week.", layouts)
@@ -195,7 +211,7 @@ def _validate_times_have_days(layout: WeekLayout | None, others: list[Column]) -
         raise _build_error(message, [WeekColumn(with_times[0])])
     raise _build_error(
         f"The column {header!r} has times, but no column has their days. "
-        "Add a column Days, with weekdays such as Mon-Fri. A date is no weekday.",
+        "Add a column Days, with weekdays such as Mon-Fri, or use headers such as Mon start. A date is no weekday.",
         [layout] if isinstance(layout, DayColumns | ShiftColumns) else [],
     )
 
@@ -203,7 +219,7 @@ def _validate_times_have_days(layout: WeekLayout | None, others: list[Column]) -
 def _holds_clock_times(column: Column) -> bool:
     """A bare number may also be a grade or an age, unless the header is just a word such as "Start"."""
     is_plain = not _TIMES_WORD.sub("", column.words).strip()
-    return any(values.is_time(cell) and (is_plain or not cell.isdigit()) for cell in column.values)
+    return any(values.is_time(cell) and (not cell.isdigit() or (is_plain and len(cell) <= 2)) for cell in column.values)
 
 
 def _is_full(column: Column) -> bool:
