@@ -102,7 +102,7 @@ class HealthView(ProbeView):
         """
         report = get_health_report()
         status = HTTPStatus.OK if report.is_healthy else HTTPStatus.SERVICE_UNAVAILABLE
-        return Response(HealthSerializer(report).data, status=status)
+        return Response(HealthSerializer.serialize(report), status=status)
 
 
 class LiveView(ProbeView):
@@ -114,7 +114,7 @@ class LiveView(ProbeView):
 
         Dependencies are not checked. Use this endpoint, not /health, to decide whether to restart a container.
         """
-        return Response(LiveSerializer({"service": settings.SERVICE_NAME, "status": HEALTHY}).data)
+        return Response(LiveSerializer.serialize({"service": settings.SERVICE_NAME, "status": HEALTHY}))
 
 
 class MetricsView(PublicView, ServiceView):

@@ -103,7 +103,7 @@ class KeysetPagination(BasePagination, Generic[T]):
 
     def get_paginated_response(self, data: Sequence[Any]) -> Response:
         """Render the items of the page and the link to the next one with `serializer_class`."""
-        return Response(self.serializer_class({"results": data, "next": self.get_next_link()}).data)
+        return Response(self.serializer_class.serialize({"results": data, "next": self.get_next_link()}))
 
 
 class UserPagination(KeysetPagination[User]):

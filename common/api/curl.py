@@ -48,7 +48,7 @@ def build_example_command(request: Request, view: "ServiceView", method: str, bo
         return shlex.join(words)
     if body is None:
         return shlex.join(words + _build_file_options(_JSON_MEDIA_TYPE))
-    fields = view.serializer_class().fields
+    fields = view.serializer_class.shared().fields
     words += _build_json_options({name: value for name, value in body.items() if not fields[name].read_only})
     return shlex.join(words)
 
@@ -93,7 +93,7 @@ def _build_body_options(request: Request, view: "ServiceView") -> list[str]:
         is_form = request.content_type.startswith(FormParser.media_type)
         return _build_file_options(_JSON_MEDIA_TYPE if is_form else request.content_type)
     if view.serializer_class and isinstance(body, dict):
-        fields = view.serializer_class().fields
+        fields = view.serializer_class.shared().fields
         body = {name: "PASSWORD" if _is_password(fields.get(name)) else value for name, value in body.items()}
     return _build_json_options(body)
 

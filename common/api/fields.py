@@ -6,13 +6,13 @@ from collections.abc import Callable, Mapping
 from datetime import datetime
 from typing import Any, ClassVar
 
+from django.utils.datastructures import MultiValueDict
 from django.utils.translation import gettext_lazy
 from drf_spectacular.types import OpenApiTypes
 from drf_spectacular.utils import extend_schema_field
 from rest_framework import serializers
 from rest_framework.exceptions import ValidationError
 from rest_framework.fields import empty
-from rest_framework.utils.html import is_html_input
 
 from common.api.emails import (
     EMAIL_MAX_LENGTH,
@@ -190,7 +190,7 @@ class IntegerField(serializers.IntegerField):
 
     def get_value(self, dictionary: Mapping[Any, Any]) -> Any:
         value = super().get_value(dictionary)
-        if is_html_input(dictionary) and isinstance(value, str) and _INTEGER_PATTERN.fullmatch(value):
+        if isinstance(dictionary, MultiValueDict) and isinstance(value, str) and _INTEGER_PATTERN.fullmatch(value):
             return int(value)
         return value
 
@@ -209,7 +209,7 @@ class BooleanField(serializers.BooleanField):
 
     def get_value(self, dictionary: Mapping[Any, Any]) -> Any:
         value = super().get_value(dictionary)
-        if is_html_input(dictionary) and isinstance(value, str):
+        if isinstance(dictionary, MultiValueDict) and isinstance(value, str):
             return _BOOLEANS.get(value.lower(), value)
         return value
 
@@ -248,7 +248,7 @@ class EmailListField(serializers.ListField):
 
     def get_value(self, dictionary: Mapping[Any, Any]) -> Any:
         texts = super().get_value(dictionary)
-        if not is_html_input(dictionary) or not isinstance(texts, list):
+        if not isinstance(dictionary, MultiValueDict) or not isinstance(texts, list):
             return texts
         emails = []
         for text in texts:

@@ -112,7 +112,7 @@ class FormBody(dict[str, Any]):
 
 def clean_form_data(form_data: QueryDict, serializer_class: type[StrictSerializer]) -> QueryDict:
     """Drop the empty fields of a submitted form, and split the text of each list into its items."""
-    fields = serializer_class().fields
+    fields = serializer_class.shared().fields
     cleaned = QueryDict(mutable=True)
     for name, texts in form_data.lists():
         form_field = fields.get(name)
@@ -142,7 +142,7 @@ def parse_form(form_data: QueryDict, serializer_class: type[StrictSerializer], *
 
     An empty text omits its field. With `keep_empty` it is a value, for a form that sends only the edited fields.
     """
-    fields = serializer_class().fields
+    fields = serializer_class.shared().fields
     cleaned = clean_form_data(form_data, serializer_class)
     body = FormBody()
     if keep_empty:

@@ -52,7 +52,7 @@ class Offers:
         """Return where the form of a method is sent: the URL of the page, with only the parameters that it takes."""
         with self._override_method(method):
             query_class = self._view.get_query_serializer_class()
-        names = {api_settings.URL_FORMAT_OVERRIDE, *(query_class().fields if query_class else ())}
+        names = {api_settings.URL_FORMAT_OVERRIDE, *(query_class.shared().fields if query_class else ())}
         query = QueryDict(mutable=True)
         for name, values in self._request.query_params.lists():
             if name in names:
@@ -88,7 +88,7 @@ class Offers:
             return None
         if isinstance(self._lookup, APIException):
             return {} if self._can_create(method) else None
-        return build_editable_body(self._view.serializer_class(), self._lookup or {})
+        return build_editable_body(self._view.serializer_class.shared(), self._lookup or {})
 
     def get_initial_body(self, method: str) -> Mapping[str, Any] | None:
         """Like `get_stored_body`, but an empty body gives way to the query of the page, or else to an example."""
@@ -153,7 +153,7 @@ class Offers:
         query_class = self._view.query_serializer_class
         if query_class is None or not self._view.has_query_as_body:
             return {}
-        fields = query_class().fields
+        fields = query_class.shared().fields
         query = parse_form(self._request.query_params, query_class)
         return {name: value for name, value in query.items() if name in fields}
 
@@ -172,7 +172,7 @@ class Offers:
         except APIException as exc:
             return exc
         if query_class := self._view.get_query_serializer_class():
-            required = [str(name) for name, field in query_class().fields.items() if field.required]
+            required = [str(name) for name, field in query_class.shared().fields.items() if field.required]
             if not set(required) <= self._request.query_params.keys():
                 return InvalidRequest(f"Send {' and '.join(f'`{name}`' for name in required)} under Parameters first.")
         return None

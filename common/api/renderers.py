@@ -152,7 +152,7 @@ class BrowsableAPIRenderer(renderers.BrowsableAPIRenderer):
         return context
 
     def _get_query_context(self, query_class: type[StrictSerializer], data: Any, request: Request) -> dict[str, Any]:
-        serializer, query = query_class(), parse_form(request.query_params, query_class)
+        serializer, query = query_class.shared(), parse_form(request.query_params, query_class)
         if not is_problem_document(data):
             query.texts.pop("cursor", None)  # with other parameters, it would skip the first results
         is_get = request.method == "GET"
@@ -180,8 +180,8 @@ class BrowsableAPIRenderer(renderers.BrowsableAPIRenderer):
             context["notes"] = [f"The forms do not show what you sent, because it exceeds {MAX_ECHOED_BYTES} bytes."]
         if response.status_code == HTTPStatus.PRECONDITION_FAILED and (values := self.offers.get_stored_values()):
             if isinstance(body, FormBody) and request.method != "POST" and view.serializer_class:
-                stored_body = build_editable_body(view.serializer_class(), values)
-                context["stored_form"] = build_edit_form(view.serializer_class(), stored_body)
+                stored_body = build_editable_body(view.serializer_class.shared(), values)
+                context["stored_form"] = build_edit_form(view.serializer_class.shared(), stored_body)
             context["stored_json"] = self.get_content(JSONRenderer(), values, None, {})
         return context
 
@@ -236,10 +236,10 @@ class BrowsableAPIRenderer(renderers.BrowsableAPIRenderer):
         if method == "PATCH":
             edits = body if isinstance(body, FormBody) else FormBody()
             errors = get_field_errors(data, edits) if edits else []
-            return build_patch_form(serializer_class(), stored_body or {}, edits, errors)
+            return build_patch_form(serializer_class.shared(), stored_body or {}, edits, errors)
         if isinstance(body, FormBody):
-            return build_submitted_form(serializer_class(), body, get_field_errors(data, body))
-        return None if stored_body is None else build_edit_form(serializer_class(), stored_body)
+            return build_submitted_form(serializer_class.shared(), body, get_field_errors(data, body))
+        return None if stored_body is None else build_edit_form(serializer_class.shared(), stored_body)
 
     def get_raw_data_form(  # type: ignore[override]
         self, data: Any, view: "ServiceView", method: str, request: Request

@@ -6,7 +6,7 @@ A command that mirrors an endpoint uses that endpoint's serializer, so both acce
 from argparse import ArgumentParser, BooleanOptionalAction
 from collections.abc import Mapping
 from itertools import chain
-from typing import Any, TypeVar
+from typing import Any
 
 from django.core.management.base import CommandError
 from django.http import QueryDict
@@ -15,8 +15,6 @@ from rest_framework import serializers
 from common.api.emails import normalize_email
 from common.api.fields import BooleanField, IntegerField, format_help_text
 from common.api.serializers import StrictSerializer
-
-_Serializer = TypeVar("_Serializer", bound=StrictSerializer)
 
 
 def add_email_argument(parser: ArgumentParser) -> None:
@@ -28,7 +26,7 @@ def add_serializer_arguments(
     parser: ArgumentParser, serializer_class: type[StrictSerializer], positional: str = ""
 ) -> None:
     """Add an option for each field. The list field named `positional` becomes the positional argument."""
-    for name, field in serializer_class().fields.items():
+    for name, field in serializer_class.shared().fields.items():
         text = format_help_text(field).replace("%", "%%")
         option = f"--{name.replace('_', '-')}"
         if name == positional:
@@ -49,10 +47,10 @@ def add_serializer_arguments(
 
 
 def validate_options(
-    serializer_class: type[_Serializer], options: Mapping[str, Any], positional: str = ""
-) -> _Serializer:
-    """Validate the options of `add_serializer_arguments` like a query string, and return the valid serializer."""
-    fields = serializer_class().fields
+    serializer_class: type[StrictSerializer], options: Mapping[str, Any], positional: str = ""
+) -> dict[str, Any]:
+    """Validate the options of `add_serializer_arguments` like a query string, and return the validated data."""
+    fields = serializer_class.shared().fields
     values = {name: value for name, value in options.items() if name in fields and value is not None}
     if positional:
         has_alternative = any(name in values for name in serializer_class.alternatives if name != positional)
@@ -60,9 +58,7 @@ def validate_options(
     query = QueryDict(mutable=True)
     for name, value in values.items():
         query.setlist(name, value if isinstance(value, list) else [str(value)])
-    serializer = serializer_class(data=query)
-    serializer.is_valid(raise_exception=True)
-    return serializer
+    return serializer_class.parse(query)
 
 
 def _collect_attendees(values: Mapping[str, Any], positional: str, *, has_alternative: bool) -> dict[str, list[Any]]:

@@ -65,18 +65,15 @@ class OverrideListView(ServiceView):
     @extend_schema(operation_id="list_overrides", responses=OverrideListSerializer)
     def get(self, request: Request, email: str) -> Response:
         """List a user's overrides, sorted by date."""
-        query = OptionalDateRangeSerializer(data=request.query_params)
-        query.is_valid(raise_exception=True)
-        first = query.validated_data.get("from", dt.date.min)
-        last = query.validated_data.get("to", dt.date.max)
+        query = OptionalDateRangeSerializer.parse(request.query_params)
+        first = query.get("from", dt.date.min)
+        last = query.get("to", dt.date.max)
         return _render_overrides(users.get(normalize_email(email)), first, last)
 
     @extend_schema(operation_id="replace_overrides", responses=OverrideListSerializer)
     def post(self, request: Request, email: str) -> Response:
         """Set the override of every date in a range, or of some weekdays in it."""
-        serializer = OverrideRangeInputSerializer(data=request.data)
-        serializer.is_valid(raise_exception=True)
-        data = serializer.validated_data
+        data = OverrideRangeInputSerializer.parse(request.data)
         edit = build_range_replacement(data["from"], data["to"], data["free"], data.get("days", week.DAYS))
         user = update_overrides(normalize_email(email), edit, self._check_etag)
         return _render_overrides(user, data["from"], data["to"])
@@ -84,9 +81,8 @@ class OverrideListView(ServiceView):
     @extend_schema(operation_id="delete_overrides", responses=_DELETED_RESPONSE)
     def delete(self, request: Request, email: str) -> Response:
         """Delete the overrides in a range of dates."""
-        query = DateRangeSerializer(data=request.query_params)
-        query.is_valid(raise_exception=True)
-        edit = build_range_removal(query.validated_data["from"], query.validated_data["to"])
+        query = DateRangeSerializer.parse(request.query_params)
+        edit = build_range_removal(query["from"], query["to"])
         update_overrides(normalize_email(email), edit, self._check_etag)
         return Response(status=status.HTTP_204_NO_CONTENT)
 
@@ -108,7 +104,7 @@ class OverrideDetailView(ServiceView):
         """Return the override of a date."""
         day = validate_path_param("date", DateField(), date)
         user = users.get(normalize_email(email))
-        return Response(OverrideSerializer(get_override(user, day)).data, headers={"ETag": overrides_etag(user)})
+        return Response(OverrideSerializer.serialize(get_override(user, day)), headers={"ETag": overrides_etag(user)})
 
     @extend_schema(
         operation_id="replace_override", responses={200: OverrideListSerializer, 201: OverrideListSerializer}
@@ -116,11 +112,8 @@ class OverrideDetailView(ServiceView):
     def put(self, request: Request, email: str, date: str) -> Response:
         """Set the override of a date."""
         day = validate_path_param("date", DateField(), date)
-        serializer = OverrideInputSerializer(
-            data=request.data, context={"get_current": lambda: {"date": day.isoformat()}}
-        )
-        serializer.is_valid(raise_exception=True)
-        free = serializer.validated_data["free"]
+        values = OverrideInputSerializer.parse(request.data, get_current=lambda: {"date": day.isoformat()})
+        free = values["free"]
         user, created = set_override(normalize_email(email), day, free, partial(self._check_etag, day))
         return _render_overrides(user, day, day, status.HTTP_201_CREATED if created else status.HTTP_200_OK)
 
@@ -136,5 +129,5 @@ class OverrideDetailView(ServiceView):
 
 
 def _render_overrides(user: User, first: dt.date, last: dt.date, status_code: int = status.HTTP_200_OK) -> Response:
-    serializer = OverrideListSerializer(select_overrides(user, first, last))
-    return Response(serializer.data, status=status_code, headers={"ETag": overrides_etag(user)})
+    data = OverrideListSerializer.serialize(select_overrides(user, first, last))
+    return Response(data, status=status_code, headers={"ETag": overrides_etag(user)})

@@ -67,13 +67,11 @@ class SerializerForm(forms.Form):
 
     def validate_with(self, serializer_class: type[StrictSerializer], data: Mapping[str, Any]) -> dict[str, Any]:
         """Return the validated data. If `data` is invalid, add the errors to the form and return {}."""
-        serializer = serializer_class(data=data)
         try:
-            serializer.is_valid(raise_exception=True)
+            return serializer_class.parse(data)
         except ValidationError as exc:
             self.add_api_errors(exc)
             return {}
-        return dict(serializer.validated_data)
 
     def add_api_errors(self, exc: ValidationError) -> None:
         """Add the errors of a serializer to the matching form fields, unless these already have errors."""

@@ -89,7 +89,7 @@ class AvailabilityQueryForm(SerializerForm):
     @property
     def query(self) -> AvailabilityQuery:
         """The query of a valid form."""
-        return self.serializer_class().create(self.validated_data)
+        return self.serializer_class.shared().create(self.validated_data)
 
     def to_query_dict(self) -> QueryDict:
         """Return the query of a valid form as parameters for the API and for other pages."""

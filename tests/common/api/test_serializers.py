@@ -4,8 +4,8 @@ from collections.abc import Mapping
 from types import SimpleNamespace
 from typing import Any
 
+import gevent
 import pytest
-from django.core.validators import MaxLengthValidator
 from django.http import QueryDict
 from django.utils import translation
 from drf_spectacular.openapi import AutoSchema
@@ -22,6 +22,7 @@ class PrefixedField(TextField):
     """A text that gets the prefix from the context."""
 
     def to_internal_value(self, data: Any) -> str:
+        gevent.sleep(0)  # let other greenlets run, as a request to Redis does
         return self.context.get("prefix", "") + super().to_internal_value(data)
 
 
@@ -57,21 +58,8 @@ class RangeSerializer(StrictSerializer):
 
 def get_error_codes(data: Any) -> list[tuple[str, str]]:
     with pytest.raises(ValidationError) as exc_info:
-        RangeSerializer(data=data).is_valid(raise_exception=True)
+        RangeSerializer.parse(data)
     return [(error["field"], error["code"]) for error in flatten_errors(exc_info.value.detail)]
-
-
-def get_validated_data(data: Any, **kwargs: Any) -> dict[str, Any]:
-    serializer = RangeSerializer(data=data, **kwargs)
-    assert serializer.is_valid(raise_exception=True)
-    return serializer.validated_data
-
-
-def test_is_valid_returns_false_and_sets_errors() -> None:
-    serializer = RangeSerializer(data={"low": "one"})
-
-    assert not serializer.is_valid()
-    assert list(serializer.errors) == ["low"]
 
 
 def test_field_hook_can_reject_a_value() -> None:
@@ -79,14 +67,14 @@ def test_field_hook_can_reject_a_value() -> None:
 
 
 def test_result_of_field_hook_is_stored_under_the_source() -> None:
-    validated_data = get_validated_data({"name": "ann"})
+    validated_data = RangeSerializer.parse({"name": "ann"})
 
     assert validated_data["title"] == "ANN"
     assert "name" not in validated_data
 
 
 def test_validate_can_add_values() -> None:
-    assert get_validated_data({"low": 4}) == {"low": 4, "high": 10, "width": 6}
+    assert RangeSerializer.parse({"low": 4}) == {"low": 4, "high": 10, "width": 6}
 
 
 def test_validate_can_reject_the_input() -> None:
@@ -103,27 +91,38 @@ def test_validate_partial_runs_although_another_field_is_invalid() -> None:
     assert errors == [("name", "invalid"), ("typo", "unknown"), ("high", "order")]
 
 
-def test_each_instance_passes_its_own_context_to_nested_fields() -> None:
-    first, second = (RangeSerializer(data={"tags": [{"text": "x"}]}, context={"prefix": text}) for text in "ab")
-    assert first.fields.keys() == second.fields.keys()  # both are bound before either validates
+def test_validate_partial_gets_the_result_of_a_field_hook_after_an_error() -> None:
+    class EchoSerializer(RangeSerializer):
+        def validate_partial(self, attrs: Mapping[str, Any], errors: Mapping[str, Any]) -> Errors:
+            return {"name": [ErrorDetail("Seen.", code=attrs["title"])]}
 
-    assert first.is_valid()
-    assert second.is_valid()
-    assert first.validated_data["tags"] == [{"text": "ax"}]
-    assert second.validated_data["tags"] == [{"text": "bx"}]
+    with pytest.raises(ValidationError) as exc_info:
+        EchoSerializer.parse({"name": "ann", "low": -1})
+
+    assert exc_info.value.get_codes() == {"low": ["min_value"], "name": ["ANN"]}
 
 
-def test_changing_a_field_does_not_affect_other_instances() -> None:
-    changed = RangeSerializer().fields["name"]
-    changed.required = True
-    changed.validators.append(MaxLengthValidator(1))
-    changed.error_messages["invalid"] = "Changed."
-    changed.style["rows"] = 3
+def test_null_is_an_error_of_the_whole_input() -> None:
+    assert get_error_codes(None) == [("", "null")]
 
-    assert RangeSerializer(data={}).is_valid()
-    assert RangeSerializer(data={"name": "long"}).is_valid()
-    other = RangeSerializer().fields["name"]
-    assert (other.error_messages["invalid"], other.style) == ("Not a valid string.", {})
+
+def test_concurrent_calls_keep_their_own_context() -> None:
+    calls = [gevent.spawn(RangeSerializer.parse, {"tags": [{"text": "x"}]}, prefix=text) for text in "ab"]
+
+    assert [call.get()["tags"] for call in calls] == [[{"text": "ax"}], [{"text": "bx"}]]
+
+
+def test_concurrent_calls_keep_their_own_valid_values() -> None:
+    calls = [gevent.spawn(get_error_codes, {"name": 1, "low": low, "tags": [{"text": "x"}]}) for low in (11, 1)]
+
+    assert [call.get() for call in calls] == [[("name", "invalid"), ("high", "order")], [("name", "invalid")]]
+
+
+def test_context_ends_with_its_call() -> None:
+    with pytest.raises(ValidationError):
+        RangeSerializer.parse({"low": -1}, prefix="a")
+
+    assert not RangeSerializer.shared().context
 
 
 @pytest.mark.parametrize(("options", "limits"), [({}, {}), ({"max_length": 5}, {"maxLength": 5})])
@@ -145,16 +144,15 @@ def test_parameter_without_values_counts_as_absent() -> None:
     query = QueryDict(mutable=True)
     query.setlist("tags", [])
 
-    assert "tags" not in get_validated_data(query)
+    assert "tags" not in RangeSerializer.parse(query)
 
 
 def test_messages_follow_the_active_language() -> None:
     messages = []
     for language in ("de", "en"):
-        with translation.override(language):
-            serializer = RangeSerializer(data={"low": -1})
-            assert not serializer.is_valid()
-            messages.append(serializer.errors["low"][0])
+        with translation.override(language), pytest.raises(ValidationError) as exc_info:
+            RangeSerializer.parse({"low": -1})
+        messages += [error["message"] for error in flatten_errors(exc_info.value.detail)]
 
     assert messages[1] == "Ensure this value is greater than or equal to 0."
     assert messages[0] != messages[1]
@@ -168,4 +166,4 @@ def test_none_is_omitted_unless_the_field_is_nullable() -> None:
 
     note = SimpleNamespace(optional=None, nullable=None, body="a")
 
-    assert NoteSerializer(note).data == {"nullable": None, "text": "a"}
+    assert NoteSerializer.serialize(note) == {"nullable": None, "text": "a"}

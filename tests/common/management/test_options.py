@@ -16,9 +16,7 @@ OPTIONAL = "--optional-attendees"
 def parse_attendees(*arguments: str) -> tuple[Any, ...]:
     parser = CommandParser()
     add_serializer_arguments(parser, AvailabilityQuerySerializer, "attendees")
-    values = validate_options(
-        AvailabilityQuerySerializer, vars(parser.parse_args(arguments)), "attendees"
-    ).validated_data
+    values = validate_options(AvailabilityQuerySerializer, vars(parser.parse_args(arguments)), "attendees")
     return values.get("attendees", []), values["optional_attendees"], values.get("pools", [])
 
 

@@ -46,4 +46,4 @@ class MeetingPagination(WindowPagination[PositionedMeeting]):
 
     def get_paginated_response(self, data: Sequence[ListedMeeting]) -> Response:
         page = {"results": data, "next": self.get_next_link()}
-        return Response(self.serializer_class(page, context={"request": self.request, "tz": self.window.tz}).data)
+        return Response(self.serializer_class.serialize(page, request=self.request, tz=self.window.tz))

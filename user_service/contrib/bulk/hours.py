@@ -3,6 +3,8 @@
 from functools import cache, lru_cache
 from itertools import product
 
+from rest_framework.exceptions import ValidationError
+
 from common.domain import week
 from user_service.contrib.bulk.models import Hours, Shift
 from user_service.serializers.availability import IntervalSerializer
@@ -25,10 +27,12 @@ def parse_hours(text: str) -> Hours:
 
 @cache  # all users share these objects, and there are only about 30,000
 def _build_shift(day: str, start: str, end: str) -> Shift:
-    serializer = IntervalSerializer(data={"day": day, "start": start, "end": end})
-    if not serializer.is_valid():
-        raise ValueError(f"Each time in {start}-{end} must be a quarter of an hour up to 24:00, such as 08:30.")
-    return Shift(week.DAYS.index(day), serializer.validated_data["start"], serializer.validated_data["end"])
+    try:
+        interval = IntervalSerializer.parse({"day": day, "start": start, "end": end})
+    except ValidationError:
+        message = f"Each time in {start}-{end} must be a quarter of an hour up to 24:00, such as 08:30."
+        raise ValueError(message) from None
+    return Shift(week.DAYS.index(day), interval["start"], interval["end"])
 
 
 def add_hours(earlier: Hours, later: Hours) -> Hours:

@@ -33,9 +33,7 @@ class Command(ServiceCommand):
     def handle(self, *args: Any, **options: Any) -> None:
         data = {name: options[name] for name in ("email", "name", "timezone")}
         data["availability"] = parse_text_option("availability", AVAILABILITY_TEXT, *options["availability"])
-        serializer = UserCreateSerializer(data=data)
-        serializer.is_valid(raise_exception=True)
-        fields = serializer.validated_data
+        fields = UserCreateSerializer.parse(data)
         availability = fields.pop("availability", {})
         try:
             user = create_user(ADMINISTRATOR, week=availability.get("free"), **fields)
@@ -43,6 +41,6 @@ class Command(ServiceCommand):
             raise CommandError(f"{exc.detail} To change that user, run update_user.") from None
         self.log_change("created", identify_user(user.id))
         if options["json"]:
-            self.write_json(UserSerializer(user).data)
+            self.write_json(UserSerializer.serialize(user))
         else:
             self.write(f"created {user.email}")

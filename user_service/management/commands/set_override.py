@@ -49,9 +49,7 @@ class Command(ServiceCommand):
         data = {name: options[name] for name in ("from", "to") if options[name] is not None}
         data["days"] = parse_text_option("days", WEEKDAYS_TEXT, options["days"])
         data["intervals"] = [] if options["clear"] else parse_text_option("hours", DAY_TEXT, options["hours"])
-        serializer = OverrideRangeInputSerializer(data=data)
-        serializer.is_valid(raise_exception=True)
-        fields = serializer.validated_data
+        fields = OverrideRangeInputSerializer.parse(data)
         first, last, days = fields["from"], fields["to"], fields.get("days", week.DAYS)
 
         if options["clear"]:
@@ -63,12 +61,12 @@ class Command(ServiceCommand):
 
         stored = select_overrides(user, first, last)
         if options["json"]:
-            self.write_json(OverrideListSerializer(stored).data)
+            self.write_json(OverrideListSerializer.serialize(stored))
         elif stored.overrides:
             rows = [
                 [
                     f"{override.date:%a %Y-%m-%d}",
-                    DAY_TEXT.format(OverrideSerializer(override).data["intervals"]) or "off",
+                    DAY_TEXT.format(OverrideSerializer.serialize(override)["intervals"]) or "off",
                 ]
                 for override in stored.overrides
             ]

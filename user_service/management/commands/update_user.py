@@ -42,18 +42,16 @@ class Command(ServiceCommand):
             data["availability"] = parse_text_option("availability", WEEK_TEXT, *options["availability"])
         if not data:
             raise CommandError("Pass --name, --timezone or --availability.", returncode=2)
-        serializer = ChangesSerializer(data=data)
-        serializer.is_valid(raise_exception=True)
-        changes = serializer.validated_data
+        changes = ChangesSerializer.parse(data)
         if "availability" in changes:
             changes["week"] = changes.pop("availability")["free"]
 
         user = update_user(options["email"], changes)
         self.log_change("updated", identify_user(user.id))
 
-        availability = AvailabilitySerializer(user).data
+        availability = AvailabilitySerializer.serialize(user)
         if options["json"]:
-            self.write_json({**UserSerializer(user).data, **availability})
+            self.write_json({**UserSerializer.serialize(user), **availability})
             return
         self.write(f"updated {user.email}: {user.name}, {user.timezone}")
         for line in WEEK_TEXT.format(availability["intervals"]).splitlines() or ["never available"]:

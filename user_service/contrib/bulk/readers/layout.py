@@ -136,7 +136,7 @@ def _select_fields(columns: list[Column], person: Person, names: list[Name]) -> 
         field = column.header.text.lower()
         if field in _EXPORT_FIELDS and column.values:
             with suppress(ValidationError):
-                UserImportSerializer().fields[field].run_validation(column.values[0])
+                UserImportSerializer.shared().fields[field].run_validation(column.values[0])
                 fields[field] = column
     return fields
 

@@ -99,7 +99,7 @@ class EventAvailabilitySerializer(AvailabilityBatchSerializer):
     def to_representation(self, instance: EventAvailability) -> dict[str, Any]:  # type: ignore[override]
         """Render by hand, because there can be hundreds of thousands of intervals."""
         data: dict[str, Any] = {
-            "event": EventConstraintsSerializer().to_representation(instance),
+            "event": EventConstraintsSerializer.serialize(instance),
             "hours": instance.hours,
             "timezones": {instance.event.timezone: dict.fromkeys(instance.busy, _ALWAYS_AVAILABLE)},
             "unknown": [],

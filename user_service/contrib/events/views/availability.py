@@ -25,7 +25,6 @@ class EventAvailabilityView(EventBaseView):
 
         availability-service uses this endpoint. It changes nothing.
         """
-        serializer = EventAvailabilityQuerySerializer(data=request.data)
-        serializer.is_valid(raise_exception=True)
-        availability = query_availability(serializer.save())
-        return Response(EventAvailabilitySerializer(availability).data)
+        values = EventAvailabilityQuerySerializer.parse(request.data)
+        availability = query_availability(EventAvailabilityQuerySerializer.shared().create(values))
+        return Response(EventAvailabilitySerializer.serialize(availability))

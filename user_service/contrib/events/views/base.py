@@ -45,8 +45,8 @@ class EventBaseView(ServiceView):
         return super().dispatch(request, *args, **kwargs)
 
     def render_event(self, aggregate: EventAggregate) -> Response:
-        serializer = EventSerializer(aggregate, context={"request": self.request})
-        return Response(serializer.data, headers={"ETag": aggregate.etag(timezone.now())})
+        data = EventSerializer.serialize(aggregate, request=self.request)
+        return Response(data, headers={"ETag": aggregate.etag(timezone.now())})
 
 
 class OrganizerView(EventBaseView):

@@ -61,12 +61,11 @@ class EventCreateView(EventBaseView):
         """
         credentials = get_credentials(request)
         check_can_create(credentials.caller)
-        serializer = EventCreateSerializer(data=request.data)
-        serializer.is_valid(raise_exception=True)
+        values = EventCreateSerializer.parse(request.data)
         credentials.check_rate_limit(RateLimit.CREATE)
-        created = create_event(serializer.save(), credentials.creator_id)
+        created = create_event(EventCreateSerializer.shared().create(values), credentials.creator_id)
         headers = {"ETag": created.aggregate.etag(timezone.now()), "Location": f"/events/{created.aggregate.event.id}"}
-        data = EventWithKeySerializer(created, context={"request": request}).data
+        data = EventWithKeySerializer.serialize(created, request=request)
         return Response(data, status=HTTPStatus.CREATED, headers=headers)
 
 
@@ -88,9 +87,8 @@ class EventDetailView(OrganizerView):
         `format=ics` returns a calendar to subscribe to, which shows the meeting as soon as it is scheduled. If the
         event is deleted, the calendar is empty until the event would have expired.
         """
-        query = EventQuerySerializer(data=request.query_params)
-        query.is_valid(raise_exception=True)
-        with translation.override(query.validated_data.get("language")):
+        query = EventQuerySerializer.parse(request.query_params)
+        with translation.override(query.get("language")):
             try:
                 return self.render_event(store.get(event_id))
             except UnknownEvent:
@@ -110,11 +108,10 @@ class EventDetailView(OrganizerView):
         def get_current() -> dict[str, Any]:
             stored = store.get(event_id)
             credentials.check_can_change(stored)  # an outdated copy gets a 412 rather than errors about its fields
-            return EventSerializer(stored, context={"request": request}).data
+            return EventSerializer.serialize(stored, request=request)
 
-        serializer = EventUpdateSerializer(data=request.data, context={"get_current": get_current})
-        serializer.is_valid(raise_exception=True)
-        aggregate = update_event(event_id, serializer.save(), credentials)
+        values = EventUpdateSerializer.parse(request.data, get_current=get_current)
+        aggregate = update_event(event_id, EventUpdateSerializer.shared().create(values), credentials)
         return self.render_event(aggregate)
 
     @extend_schema(operation_id="delete_event", responses=no_content("The event is deleted."))
@@ -158,7 +155,6 @@ class EventChangesView(EventBaseView):
         Send the revision that you last received for each event, or 0 at first. Only events with a different revision
         are returned. Null means that the event no longer exists.
         """
-        serializer = KnownRevisionsSerializer(data=request.data)
-        serializer.is_valid(raise_exception=True)
-        revisions = get_changed_revisions(serializer.validated_data["events"])
-        return Response(ChangedRevisionsSerializer({"events": revisions}).data)
+        values = KnownRevisionsSerializer.parse(request.data)
+        revisions = get_changed_revisions(values["events"])
+        return Response(ChangedRevisionsSerializer.serialize({"events": revisions}))

@@ -65,7 +65,7 @@ class ParticipantView(EventBaseView):
         """
         name = validate_path_param("name", NameField(), name)
         event, participant = get_participant(event_id, name, get_credentials(request))
-        data = ParticipantSerializer(participant, context={"event": event}).data
+        data = ParticipantSerializer.serialize(participant, event=event)
         return Response(data, headers={"ETag": participant.etag})
 
     @extend_schema(operation_id="save_answer", responses={200: ParticipantSerializer, 201: ParticipantSerializer})
@@ -86,16 +86,15 @@ class ParticipantView(EventBaseView):
                 return {}
             return {"timezone": participant.timezone} if participant.is_user else {}
 
-        serializer = ResponseInputSerializer(data=request.data, context={"get_current": get_current})
-        serializer.is_valid(raise_exception=True)
+        values = ResponseInputSerializer.parse(request.data, get_current=get_current)
         name = validate_path_param("name", NewNameField(), name)
-        if new_name := serializer.validated_data.get("name"):
-            is_rename_only = serializer.validated_data.keys() == {"name"}
-            response = None if is_rename_only else serializer.save()
+        if new_name := values.get("name"):
+            is_rename_only = values.keys() == {"name"}
+            response = None if is_rename_only else ResponseInputSerializer.shared().create(values)
             saved = save_edited_response(event_id, new_name, response, credentials, previous_name=name)
         else:
-            saved = save_response(event_id, name, serializer.save(), credentials)
-        data = ParticipantSerializer(saved.participant, context={"event": saved.event, "key": saved.key}).data
+            saved = save_response(event_id, name, ResponseInputSerializer.shared().create(values), credentials)
+        data = ParticipantSerializer.serialize(saved.participant, event=saved.event, key=saved.key)
         status = HTTPStatus.CREATED if saved.created else HTTPStatus.OK
         return Response(data, status=status, headers={"ETag": saved.participant.etag})
 
@@ -134,4 +133,4 @@ class ParticipantKeyView(OrganizerView):
         """
         name = validate_path_param("name", NameField(), name)
         key = renew_participant_key(event_id, name, get_credentials(request))
-        return Response(ParticipantKeySerializer({"key": key}).data)
+        return Response(ParticipantKeySerializer.serialize({"key": key}))

@@ -41,7 +41,7 @@ class ScheduleView(OrganizerView):
             return format_api_slot(get_moved_date(event, self.moved_date_reference).slot, event.tz)
         if event.slot is None:
             return None
-        series = SeriesSerializer(event.series).data if event.series else {}
+        series = SeriesSerializer.serialize(event.series) if event.series else {}
         return {**format_api_slot(event.slot, event.tz), **series}
 
     @extend_schema(
@@ -62,9 +62,7 @@ class ScheduleView(OrganizerView):
         A meeting that was booked in the browser ignores `if_free` and `buffer`, and so do its moved dates. All its
         attendees are checked for the time that it gains, with the buffer that it was booked with.
         """
-        serializer = ScheduleSerializer(data=request.data, context={"get_event": lambda: store.get(event_id).event})
-        serializer.is_valid(raise_exception=True)
-        attrs = serializer.validated_data
+        attrs = ScheduleSerializer.parse(request.data, get_event=lambda: store.get(event_id).event)
         slot, series, credentials = to_slot(attrs), to_series(attrs), get_credentials(request)
         if self.moved_date_reference:
             aggregate = reschedule_moved_date(self.moved_date_reference, slot, series, credentials)

@@ -71,9 +71,8 @@ class RescheduleForm(SerializerForm):
         if event.series:
             until = params.get("until", event.series.until.isoformat())
             data.update(repeat=event.series.repeat, until=until, skipped=params.getlist("skipped"))
-        serializer = ScheduleSerializer(data=data)
-        serializer.is_valid(raise_exception=True)
-        suggested = replace(event, slot=to_slot(serializer.validated_data), series=to_series(serializer.validated_data))
+        values = ScheduleSerializer.parse(data)
+        suggested = replace(event, slot=to_slot(values), series=to_series(values))
         suggested = changes.carry_skipped_dates(event, suggested)
         # The search has ignored all reservations of the booking, including those of the moved dates that stay.
         return cls(event, _to_form_data(changes.without_taken_dates(event, suggested, timezone.now())))

@@ -62,9 +62,7 @@ def parse_schedule_form(data: QueryDict, aggregate: EventAggregate, page_tz: Zon
         needs = Needs(names, known_absences=_parse_absences(data.get("absences", "")))
 
     series_data = _get_series_data(data, event, slot, page_tz, skipped=names_or_dates)
-    serializer = ScheduleSerializer(data={**format_api_slot(slot, event.tz), **series_data})
-    serializer.is_valid(raise_exception=True)
-    values = serializer.validated_data
+    values = ScheduleSerializer.parse({**format_api_slot(slot, event.tz), **series_data})
     requested = replace(event, slot=to_slot(values), series=to_series(values))
     return ScheduleRequest(changes.carry_skipped_dates(event, requested, keeps_first_date=not start), needs)
 
@@ -101,9 +99,8 @@ def parse_local_time(text: str, tz: ZoneInfo) -> int:
 
 
 def _parse_suggested_time(start: str, end: str) -> Slot:
-    serializer = SlotSerializer(data={"start": start, "end": end})
-    serializer.is_valid(raise_exception=True)
-    return to_slot(serializer.validated_data)
+    values = SlotSerializer.parse({"start": start, "end": end})
+    return to_slot(values)
 
 
 def _parse_typed_time(data: QueryDict, event: Event) -> Slot:

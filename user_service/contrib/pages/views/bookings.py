@@ -92,14 +92,13 @@ class BookingCreateView(PageView):
         data["place"] = form_data.get("place", "")
         if until:
             data["until"] = until
-        serializer = PageBookingSerializer(data=data)
-        serializer.is_valid(raise_exception=True)
-        booking = serializer.save()
+        values = PageBookingSerializer.parse(data)
+        booking = PageBookingSerializer.shared().create(values)
         if not title:
             booking = replace(booking, title="")
         return services.build_booking(
             booking,
-            serializer.validated_data["optional_attendees"],
+            values["optional_attendees"],
             caller=caller,
             visitor_email=get_visitor_email(request),
             key=key,

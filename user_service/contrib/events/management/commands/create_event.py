@@ -33,7 +33,7 @@ class Command(ServiceCommand):
         days.add_argument("--weekdays", nargs="+", action="extend", metavar="DAY", help=f"Some of {', '.join(DAYS)}.")
         parser.add_argument("--start", required=True, metavar="TIME", help="Start of each day, such as 09:00.")
         parser.add_argument("--end", required=True, metavar="TIME", help="End of each day, such as 17:00.")
-        for name, field in BaseEventSerializer().fields.items():
+        for name, field in BaseEventSerializer.shared().fields.items():
             if name != "title":
                 option_type = int if isinstance(field, IntegerField) else str
                 option = f"--{name.replace('_', '-')}"
@@ -41,12 +41,11 @@ class Command(ServiceCommand):
         parser.add_argument("--closes-at", metavar="TIME", help="Such as 2030-01-07T18:00:00+01:00. Default: never.")
 
     def handle(self, *args: Any, **options: Any) -> None:
-        values = {name: options[name] for name in EventCreateSerializer().get_fields() if options.get(name) is not None}
-        serializer = EventCreateSerializer(data=values)
-        serializer.is_valid(raise_exception=True)
-        created = create_event(serializer.save())
+        serializer = EventCreateSerializer.shared()
+        values = {name: options[name] for name in map(str, serializer.fields) if options.get(name) is not None}
+        created = create_event(serializer.create(serializer.parse(values)))
         self.log_change("created", identify_event(created.aggregate.event))
-        data = EventWithKeySerializer(created).data
+        data = EventWithKeySerializer.serialize(created)
         if options["json"]:
             self.write_json(data)
         else:

@@ -50,8 +50,7 @@ class Command(ServiceCommand):
         )
 
     def handle(self, *args: Any, **options: Any) -> None:
-        query = validate_options(PageQuerySerializer, options)
-        paginator = EventPagination(**query.validated_data)
+        paginator = EventPagination(**validate_options(PageQuerySerializer, options))
         events = paginator.paginate_queryset(partial(self._scan, paginator, options["search"].strip()))
         now = timezone.now()
         if options["json"]:
