@@ -87,7 +87,7 @@ def test_each_email_is_sent_once(office, workers):
     event_id = path.rpartition("/")[2]
 
     subscriptions.subscribe(event_id, Subscription(office.emails["Ann"], "", 3, "en-GB"))
-    office.put_slot(path, WEEKLY)
+    office.put_slot(path, WEEKLY, if_free=False)  # their weeks answer only for a year
     office.put_booking(BOOKING)
     subscriptions.resend_unsubscribe_link(event_store.get(event_id), office.emails["Dan"])
     assert workers.take_turns() == [
