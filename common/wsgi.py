@@ -1,6 +1,5 @@
 """The WSGI application that gunicorn serves."""
 
-import gc
 import logging
 import os
 import sys
@@ -17,9 +16,6 @@ from common.body_reader import Application, BodyReader
 
 logger = logging.getLogger("checks")
 
-# Serializers and their fields form reference cycles. Collecting them less often saves about 3 % of CPU time.
-GC_THRESHOLD = 20_000
-
 
 def load_application(settings_module: str) -> Application:
     """Return the WSGI application. Exit with a message if the settings are invalid."""
@@ -32,7 +28,6 @@ def load_application(settings_module: str) -> Application:
     # The checks import all views. This happens before gunicorn forks, so that the workers share that memory.
     _run_system_checks()
     timezone_rules.log_version()
-    gc.set_threshold(GC_THRESHOLD)
     return BodyReader(application)
 
 
