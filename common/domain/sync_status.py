@@ -46,7 +46,7 @@ class CalendarSyncStatus(NamedTuple):
 
 def encode_sync_statuses(statuses: Mapping[str, CalendarSyncStatus]) -> dict[str, Any]:
     """Encode the statuses by email for a response of user-service."""
-    # Older releases expect exactly four values per user, so `is_partial` has its own key.
+    # The receiver expects exactly four values per user, so `is_partial` has its own key.
     partial = [email for email, status in statuses.items() if status.is_partial]
     data: dict[str, Any] = {"calendars": {email: status[:4] for email, status in statuses.items()}}
     if partial:
@@ -89,7 +89,7 @@ class GroupSyncStatus(NamedTuple):
 
     def encode(self) -> dict[str, Any]:
         """Return the JSON that `decode` reads."""
-        # Older releases expect exactly five values.
+        # The receiver expects exactly five values.
         data = {"calendars": self[:5], "partial": self.partial, "not_connected": self.not_connected}
         return {**data, "gaps": {email: list(gap) for email, gap in self.gaps.items()}} if self.gaps else data
 

@@ -49,21 +49,6 @@ def test_start_page_is_small_and_has_the_calendar(system: System, open_page: Ope
 
 
 @pytest.mark.extended
-def test_legacy_event_list_is_migrated(system: System, open_page: OpenPage) -> None:
-    old = [Event(system, title=title).link.removeprefix(system.users) for title in ("Lunch", "Dinner")]
-    page = open_page(f"{system.users}/start")
-    page.evaluate("old => localStorage.setItem('w2meet-events', JSON.stringify(old.map(path => ({ path }))))", old)
-    page.goto(Event(system, title="Tea").link)
-
-    page.goto(f"{system.users}/start")
-
-    expect(page.locator("#events a")).to_contain_text(["Lunch", "Dinner", "Tea"])
-    page.evaluate("localStorage.clear()")  # Safari does this after a week without a visit
-    page.reload()
-    expect(page.locator("#events a")).to_have_count(3)
-
-
-@pytest.mark.extended
 def test_menu_stays_in_place_and_visible(system: System, open_page: OpenPage) -> None:
     wide, phone = open_page("about:blank", viewport={"width": 1280, "height": 900}), open_page("about:blank", **PHONE)
     double_text_size(phone)

@@ -34,8 +34,6 @@ def build_booking_query_string(
         "timezone": query.window.tz.key,
         "buffer": query.buffer,
     }
-    if "title" in form.validated_data:
-        params["title"] = form.validated_data["title"]
     query_string = urlencode(params, doseq=True, safe="@:/")
     search = urlencode({"search": encode_params(form.to_query_dict())}, safe="@:/")
     return _omit_if_too_long(f"{query_string}&{search}") or _omit_if_too_long(query_string)

@@ -83,7 +83,7 @@ def get_recent_event_ids(request: HttpRequest, caller: Caller | None) -> list[st
 
 def add_recent_event(request: HttpRequest, response: HttpResponse, event_id: str, caller: Caller | None) -> None:
     name = _get_recent_events_cookie(caller)
-    event_ids = list(dict.fromkeys([event_id, *get_event_ids(request, name)]))
+    event_ids = list(dict.fromkeys([event_id, *_get_event_ids(request, name)]))
     _set_cookie(request, response, name, _SEPARATOR.join(event_ids[:MAX_RECENT_EVENTS]), "/")
 
 
@@ -92,7 +92,7 @@ def forget_events(request: HttpRequest, response: HttpResponse, *, include_guest
     names = [name for name in request.COOKIES if _LOGIN_EVENTS_COOKIE.fullmatch(name)]
     if include_guests:
         names.insert(0, _RECENT_EVENTS_COOKIE)
-        delete_event_cookies(response, _merge_recent_events(request, names), (*KEY_COOKIES, _TIMEZONE_CHOICE_COOKIE))
+        _delete_event_cookies(response, _merge_recent_events(request, names))
     for name in names:
         response.delete_cookie(name, samesite="Lax")
 
@@ -105,7 +105,7 @@ def _get_recent_events_cookie(caller: Caller | None) -> str:
 
 
 def _merge_recent_events(request: HttpRequest, cookie_names: Iterable[str]) -> list[str]:
-    event_ids = dict.fromkeys(event_id for name in cookie_names for event_id in get_event_ids(request, name))
+    event_ids = dict.fromkeys(event_id for name in cookie_names for event_id in _get_event_ids(request, name))
     return list(event_ids)[:MAX_RECENT_EVENTS]
 
 
@@ -135,13 +135,13 @@ def clear_flash(request: HttpRequest, response: HttpResponse) -> None:
         response.delete_cookie(_FLASH_COOKIE, path=request.path, samesite="Lax")
 
 
-def get_event_ids(request: HttpRequest, cookie_name: str) -> list[str]:
+def _get_event_ids(request: HttpRequest, cookie_name: str) -> list[str]:
     values = request.COOKIES.get(cookie_name, "").lower().split(_SEPARATOR)
     return list(islice(filter(None, values), MAX_RECENT_EVENTS))
 
 
-def delete_event_cookies(response: HttpResponse, event_ids: Iterable[str], names: Iterable[str]) -> None:
-    for event_id, name in product(event_ids, names):
+def _delete_event_cookies(response: HttpResponse, event_ids: Iterable[str]) -> None:
+    for event_id, name in product(event_ids, (*KEY_COOKIES, _TIMEZONE_CHOICE_COOKIE)):
         # delete_cookie() keeps one cookie per name, but these differ only in their path.
         expired: Morsel[str] = Morsel()
         expired.set(name, "", "")

@@ -4,7 +4,6 @@ import hashlib
 import html
 import re
 from collections.abc import Callable
-from contextlib import nullcontext
 from typing import Any
 from urllib.parse import urlencode
 
@@ -14,7 +13,7 @@ from django.test import Client
 from common.contrib.pages.cookies import TIMEZONE_COOKIE
 from tests.support.access import ANN, BOB, APIRequest, CreateToken
 from tests.support.commands import call
-from tests.support.login import SAME_ORIGIN, log_in, submit_form, unreachable_redis
+from tests.support.login import SAME_ORIGIN, log_in, submit_form
 from tests.support.pages import read_form
 from user_service.access.services.tokens import verify_token
 from user_service.contrib.events.services.events import renew_organizer_key
@@ -165,7 +164,7 @@ def test_next_login_cannot_submit_the_booking_form_again(
 def test_logged_in_organizer_responds_and_retries_without_any_key(ann: str, api_request: APIRequest) -> None:
     browser = log_in(ann)
     path = create_poll(browser)
-    form = read_form(browser.get(path))
+    form = read_form(browser.get(f"{path}?person="))
 
     for url, name in [(f"{path}?person=", "Dora"), (path, "Annie")] * 2:
         assert browser.post(url, form | {"name": name, "sure": "renamed"}, headers=ORIGIN).status_code == 302
@@ -256,31 +255,6 @@ def test_guests_who_respond_in_the_organizers_browser_do_not_become_the_organize
     assert "I’m the organizer" not in browser.get(path).text
     respond(browser, path, "Annie")
     assert read_form(log_in(ann).get(path))["before"] == ["Annie"]
-
-
-@pytest.mark.parametrize("is_redis_down", [False, True])
-def test_logout_deletes_the_keys_that_release_1_9_has_stored(ann: str, is_redis_down: bool) -> None:
-    browser, event_ids = log_in(ann), ["1" * 16, "2" * 16]
-    browser.cookies["w2meet_login_events"] = ".".join(event_ids)
-
-    with unreachable_redis() if is_redis_down else nullcontext():
-        response = submit_form(browser, "/logout", "/login")
-
-    deleted = {(cookie.key, cookie["path"]) for cookie in response.cookies.values() if cookie["max-age"] == "0"}
-    assert deleted == {(f"w2meet_event{part}", f"/event/{id_}") for part in ("", "_others") for id_ in event_ids}
-    assert browser.cookies["w2meet_login_events"].value == ""
-
-
-def test_event_pages_delete_the_keys_that_release_1_9_has_stored_before_using_them(lunch: tuple[str, str]) -> None:
-    path, key = lunch
-    browser = Client()
-    browser.cookies.load({KEY_COOKIE: key, "w2meet_login_events": path.rpartition("/")[2]})
-
-    response = browser.post(f"{path}/change?a=1", {"delete": "1", "sure": "delete"})
-
-    assert (response.status_code, response["Location"]) == (307, f"{path}/change?a=1")
-    assert (KEY_COOKIE, path, "0") in {(item.key, item["path"], item["max-age"]) for item in response.cookies.values()}
-    assert browser.get(path).status_code == 200
 
 
 def test_guest_stays_a_guest_after_switching_the_time_zone(ann: str) -> None:

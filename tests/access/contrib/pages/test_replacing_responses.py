@@ -66,12 +66,9 @@ def test_organizer_is_told_that_a_namesake_has_responded(ann: str, path: str, pe
     assert re.search(r'<label for="id_name">Name\b', rejected.text)
 
 
-@pytest.mark.parametrize("is_from_release_1_11", [False, True])
-def test_organizer_can_submit_one_form_again(ann: str, path: str, is_from_release_1_11: bool) -> None:
+def test_organizer_can_submit_one_form_again(ann: str, path: str) -> None:
     browser, url = log_in(ann), f"{path}?person="
     form = read_form(browser.get(url))
-    if is_from_release_1_11:
-        del form["form_id"]
 
     for cell in (TEN, TEN, NOON):  # an autosave whose reply was lost is retried with the latest hours
         assert post(browser, url, form | {"name": "Dora", "free": cell}).status_code == 302

@@ -299,14 +299,3 @@ def test_canceled_page_names_the_meeting_but_no_attendee(ann: str, bob: str, tit
 
     assert f"{shown}, 09:00 to 10:00, every week UTC time" in read_text(page)
     assert "Bob" not in page.text
-
-
-@pytest.mark.usefixtures("bob")
-def test_date_to_cancel_is_named_in_the_organizers_time_zone(ann: str) -> None:
-    browser = browse(ann)
-    path = submit(browser, BOOK_URL)["Location"]
-    browser.cookies["w2meet_zone"] = "Pacific/Honolulu"
-
-    page = browser.post(f"{path}/absences", {"person": "Ann", "miss": SECOND})
-
-    assert "Cancel Sun 13 Jan" in page.text

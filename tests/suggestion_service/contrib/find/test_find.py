@@ -468,17 +468,10 @@ def test_a_suggestion_can_be_booked_for_those_who_can_come(
 
 
 @pytest.mark.parametrize("extra", [{}, {"repeat": "weekly"}])
-def test_title_in_a_link_names_the_booking_and_the_calendar_file(
-    two_attendees: list[str], find: Find, settings: Settings, extra: dict[str, str]
-) -> None:
-    without_booking = find(attendees=two_attendees, title="Lunch & more", **WEEK, **extra)
-    settings.PUBLIC_URLS = PUBLIC
-
+def test_title_in_a_link_names_the_calendar_file(two_attendees: list[str], find: Find, extra: dict[str, str]) -> None:
     page = find(attendees=two_attendees, title="Lunch & more", **WEEK, **extra)
 
-    for link in (links(page, "Book")[0], links(without_booking, "Add to my calendar")[0]):
-        assert parse_qs(urlsplit(link).query)["title"] == ["Lunch & more"]
-    assert not links(page, "Add to my calendar")
+    assert parse_qs(urlsplit(links(page, "Add to my calendar")[0]).query)["title"] == ["Lunch & more"]
 
 
 def test_result_uses_the_language_of_the_browser(store_user: StoreUser, availability: Service) -> None:

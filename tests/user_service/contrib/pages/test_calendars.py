@@ -66,7 +66,7 @@ def add_feed(visitor: Client, feed: StubServer, **fields: Any) -> Any:
 
 def sync_due() -> None:
     """Sync all calendars that are due."""
-    assert call("read_calendars", "--once").code == 0
+    assert call("run_worker", "--once").code == 0
 
 
 def fetch_calendar(client: APIClient, name: str = "Work") -> dict[str, Any]:

@@ -58,17 +58,12 @@ def test_saving_in_an_older_tab_keeps_its_participant(visitor: Client, path: str
     assert read_form(page)["before"] == ["Ann"]
 
 
-@pytest.mark.parametrize(
-    ("query", "name", "status", "own_hour"),
-    [("?person=Ann", "Ann", 302, "12"), ("?person=Ann", NAME, 403, "09"), (QUERY, NAME, 403, "09")],
-)
-def test_request_without_a_previous_name_changes_only_the_response_of_the_organizer(
-    visitor: Client, path: str, query: str, name: str, status: int, own_hour: str
-) -> None:
+@pytest.mark.parametrize(("query", "name"), [("?person=Ann", "Ann"), ("?person=Ann", NAME), (QUERY, NAME)])
+def test_request_without_a_previous_name_changes_no_response(visitor: Client, path: str, query: str, name: str) -> None:
     token = read_form(visitor.get(path))["csrfmiddlewaretoken"]
     data = {"csrfmiddlewaretoken": token, "name": name, "timezone": "Europe/Berlin", "free": f"{DAY}.12"}
 
-    assert visitor.post(path + query, data).status_code == status
+    assert visitor.post(path + query, data).status_code == 403
 
-    assert read_form(visitor.get(path))["free"] == [f"{DAY}.{own_hour}"]
+    assert read_form(visitor.get(path))["free"] == [f"{DAY}.09"]
     assert read_form(visitor.get(path + QUERY))["free"] == [f"{DAY}.10"]

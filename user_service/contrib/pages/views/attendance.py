@@ -47,8 +47,6 @@ def update_attendance(request: HttpRequest, event_id: str, email: str) -> HttpRe
     credentials = Credentials(notification_email=email)
     try:
         if name := data.get("remove"):
-            if name == email and (participant := credentials.get_own_participant(aggregate)):
-                name = participant.name  # forms of release 1.6 name some attendees by their email
             with suppress(UnknownParticipant):  # the form was submitted twice
                 remove_participant(event_id, name, credentials)
         elif name := data.get("rejoin"):

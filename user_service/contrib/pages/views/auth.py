@@ -3,7 +3,7 @@
 from django.http import HttpRequest, HttpResponse
 
 from user_service.contrib.openid import views as openid_views
-from user_service.contrib.pages import cookies, upgrades
+from user_service.contrib.pages import cookies
 
 
 class LogoutView(openid_views.LogoutView):
@@ -11,6 +11,5 @@ class LogoutView(openid_views.LogoutView):
 
     def post(self, request: HttpRequest) -> HttpResponse:
         response = super().post(request)
-        upgrades.delete_login_keys(request, response)
         cookies.forget_events(request, response, include_guests="forget" in request.POST)
         return response

@@ -22,7 +22,6 @@ from user_service.contrib.events import store as event_store
 from user_service.contrib.events.identifiers import ID_LENGTH
 from user_service.contrib.events.models import CanceledMeeting, Event, EventAggregate
 from user_service.contrib.notifications.services import subscriptions
-from user_service.contrib.pages import upgrades
 from user_service.contrib.pages.authentication import parse_personal_link
 from user_service.contrib.pages.context.summary import build_canceled_summary, build_summary
 from user_service.contrib.pages.local_times import get_page_timezone, get_schedule_timezone
@@ -56,10 +55,6 @@ class EventPageView(PageView):
             request.path = canonical_path
             url = request.get_full_path()
             return HttpResponseRedirect(f"{url}#{parse_personal_link(fragment)}" if fragment else url)
-        if upgrades.has_login_keys(request):
-            retry = HttpResponseRedirect(request.get_full_path(), preserve_request=True)
-            upgrades.delete_login_keys(request, retry)
-            return retry
 
         response = super().dispatch(request, *args, **kwargs)
         if response.status_code == HTTPStatus.NOT_FOUND and (canceled := _get_canceled(kwargs["event_id"])):

@@ -1,6 +1,5 @@
 """Manage the participants of an event, and switch between those who share a browser."""
 
-from datetime import date
 from urllib.parse import urlencode
 from zoneinfo import ZoneInfo
 
@@ -10,13 +9,10 @@ from django.utils import timezone
 from django.utils.translation import gettext
 
 from common.api.exceptions import InvalidRequest
-from common.domain.timezones import to_local
-from common.web.formatting import format_day
 from user_service.contrib.events import store as event_store
-from user_service.contrib.events.exceptions import OrganizerCannotDecline
 from user_service.contrib.events.identifiers import generate_key
 from user_service.contrib.events.links import build_event_url
-from user_service.contrib.events.models import Event, EventAggregate, Participant
+from user_service.contrib.events.models import EventAggregate, Participant
 from user_service.contrib.events.permissions import Credentials
 from user_service.contrib.events.services.attendance import set_absence, undo_decline
 from user_service.contrib.events.services.events import update_event
@@ -26,7 +22,6 @@ from user_service.contrib.events.services.participants import (
     remove_participant,
     renew_participant_key,
 )
-from user_service.contrib.events.services.schedule import skip_date
 from user_service.contrib.events.upgrades.detached_dates import format_detached_warning
 from user_service.contrib.notifications.services import subscriptions
 from user_service.contrib.pages import authentication
@@ -143,8 +138,8 @@ def _build_removal_confirmation(
     )
 
 
-class AbsenceView(ConfirmView):
-    """Decline one date of a series (`miss`), or accept it again (`come`). An organizer can only skip it for all."""
+class AbsenceView(EventPageView):
+    """Decline one date of a series (`miss`), or accept it again (`come`)."""
 
     def post(self, request: HttpRequest, event_id: str) -> HttpResponse:
         name, aggregate = request.POST.get("person", ""), event_store.get(event_id)
@@ -153,27 +148,8 @@ class AbsenceView(ConfirmView):
             credentials = authentication.find_credentials(request, aggregate, name) or credentials
         is_absent = "miss" in request.POST
         day = parse_series_date(request.POST.get("miss" if is_absent else "come", ""))
-        try:
-            set_absence(event_id, name, day, credentials, is_absent=is_absent)
-        except OrganizerCannotDecline:
-            if not self.is_confirmed("skip"):
-                event = aggregate.event
-                return self.render_confirmation(_build_skip_confirmation(event, day, self.get_timezone(event)))
-            skip_date(event_id, day, credentials)
+        set_absence(event_id, name, day, credentials, is_absent=is_absent)
         return HttpResponseRedirect(series_date_path(event_id, day))
-
-
-def _build_skip_confirmation(event: Event, day: date, tz: ZoneInfo) -> Confirmation:
-    slot = event.meetings_by_date.get(day)
-    local_day = to_local(slot[0], tz) if slot else day
-    return Confirmation(
-        action="skip",
-        title=gettext("Cancel %(day)s for everyone?") % {"day": format_day(local_day)},
-        text=gettext("You organize “%(title)s”, so it can’t take place without you.") % {"title": event.title},
-        confirm_label=gettext("Cancel this date"),
-        cancel_label=gettext("Go back"),
-        is_destructive=True,
-    )
 
 
 class SwitchParticipantView(EventPageView):

@@ -30,7 +30,7 @@ def save(event: Any, key: str, name: str, previous_name: str | None, response: R
     """Save a response as the page does, and return the participant's name. Without `previous_name`, add someone."""
     event_id = event.path.removeprefix("/events/")
     if previous_name is None:
-        return add_participant(event_id, name, response, Credentials(key)).participant.name
+        return add_participant(event_id, name, response, Credentials(key), "form").participant.name
     return save_edited_response(event_id, name, response, Credentials(key), previous_name).participant.name
 
 
