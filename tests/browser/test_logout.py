@@ -2,6 +2,7 @@
 
 import pytest
 from playwright.sync_api import expect
+from redis import Redis
 
 from tests.support import commands
 from tests.support.browser_drivers import CachingChromiumVisitor
@@ -83,3 +84,20 @@ def test_other_tab_is_left_when_it_is_shown_again(system, token, open_page):
     page.evaluate("document.dispatchEvent(new Event('visibilitychange'))")
 
     expect(page.get_by_text("Please log in to see this page.")).to_be_visible()
+
+
+@pytest.mark.extended
+def test_failed_logout_keeps_its_message(system, token, browser):
+    with browser.new_page(locale="en-GB") as page, Redis.from_url(system.redis_url) as redis:
+        log_in(page, system, token)
+        page.goto(f"{system.users}/login")
+        redis.config_set("min-replicas-to-write", 1)
+        try:
+            page.get_by_role("button", name="Log out").click()
+            page.wait_for_url("**/logout")
+        finally:
+            redis.config_set("min-replicas-to-write", 0)
+
+        page.evaluate("dispatchEvent(new Event('focus'))")
+
+        expect(page.get_by_text("your session could not be ended")).to_be_visible()
