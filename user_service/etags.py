@@ -9,7 +9,7 @@ from user_service.models import User
 
 def user_etag(user: User) -> str:
     """Return the ETag of a user. Syncing their calendars and logging in do not change it."""
-    return _hash(
+    return build_etag(
         replace(
             user,
             packed_busy="",
@@ -24,25 +24,25 @@ def user_etag(user: User) -> str:
 
 
 def availability_etag(user: User) -> str:
-    return _hash(f"{week.to_hex(user.week)}{user.timezone}".encode())
+    return build_etag(f"{week.to_hex(user.week)}{user.timezone}".encode())
 
 
 def ical_etag(user: User) -> str:
     """Return the ETag of the availability as an iCalendar file, which also contains the name and `updated_at`."""
-    return _hash(b"ics" + user_etag(replace(user, sharing=None)).encode())
+    return build_etag(b"ics" + user_etag(replace(user, sharing=None)).encode())
 
 
 def sharing_etag(user: User) -> str:
     # This looks like a `repr`, but is spelled out so that renaming a field of `Sharing` does not change the ETags.
     if user.sharing is None:
-        return _hash(b"None")
+        return build_etag(b"None")
     rule, emails, user_ids = user.sharing
-    return _hash(f"Sharing(rule={str(rule)!r}, people={emails!r}, ids={user_ids!r})".encode())
+    return build_etag(f"Sharing(rule={str(rule)!r}, people={emails!r}, ids={user_ids!r})".encode())
 
 
 def overrides_etag(user: User) -> str:
-    return _hash(repr((sorted(user.overrides.items()), user.timezone)).encode())
+    return build_etag(repr((sorted(user.overrides.items()), user.timezone)).encode())
 
 
-def _hash(content: bytes) -> str:
+def build_etag(content: bytes) -> str:
     return f'"{hashlib.blake2b(content, digest_size=8).hexdigest()}"'

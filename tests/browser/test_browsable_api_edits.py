@@ -213,6 +213,22 @@ def test_new_override_replaces_none_that_was_set_meanwhile(visitor, system, ann,
     assert submit(visitor, method) == 200
 
 
+@extended
+@pytest.mark.parametrize("change", [{"intervals": []}, {"owner": "", "transparent": "free"}], ids=["times", "options"])
+def test_calendar_that_was_changed_elsewhere_is_shown_before_it_is_replaced(visitor, system, ann, change):
+    calendar = f"{system.users}{ann}/calendars/work"
+    requests.put(calendar, json={"kind": "busy", "intervals": []}, timeout=30).raise_for_status()
+    visitor.open(calendar)
+    requests.put(calendar, json={"kind": "busy", "tentative": "free", **change}, timeout=30).raise_for_status()
+
+    assert submit(visitor, "PUT", "generic-content-form") == 412
+
+    assert fetch(calendar)["tentative"] == "free"
+    assert '"free"' in read(visitor, STORED, "textContent")
+    assert submit(visitor, "PUT", "generic-content-form") == 200
+    assert fetch(calendar)["tentative"] == "busy"
+
+
 @pytest.mark.parametrize(
     ("failure", "message"),
     [
