@@ -7,14 +7,25 @@ run. The clients run on the same machine as the services.
 import argparse
 import tempfile
 from collections.abc import Iterator
-from itertools import chain
 from pathlib import Path
 
 import redis
 from rich.console import Console
 from rich.progress import Progress
 
-from tests.benchmarks import bookings, calendars, chart, events, footprint, growth, nodes, population, tables
+from tests.benchmarks import (
+    bookings,
+    calendars,
+    chart,
+    commands,
+    documents,
+    events,
+    footprint,
+    growth,
+    nodes,
+    population,
+    tables,
+)
 from tests.benchmarks.load import Latencies, Request, Result, run_concurrently, run_sequentially, time_function
 from tests.benchmarks.queries import RequestBuilder, RequestFactory
 from tests.support.redis_data import stored_emails
@@ -24,6 +35,8 @@ from user_service.store import keys
 GROUP_SIZES = (10, 100, 1_000, 10_000)
 USER_COUNTS = (1_000, 100_000, 1_000_000)
 STANDARD_USER_COUNT = 100_000  # endpoints and groups are measured at this one of USER_COUNTS
+IMPORTED_USER_COUNT = GROUP_SIZES[-1]  # these get calendars. The others are copies
+EVENT_COUNT = 100
 CREATE_BATCH_SIZE = 30_000
 
 
@@ -38,7 +51,10 @@ class Benchmark:
 
     def populate(self, user_count: int) -> RequestFactory:
         """Add users until there are `user_count`. Return a factory for requests about them."""
-        population.store(self.system.redis_url, self.user_count, user_count)
+        imported_count = min(user_count, IMPORTED_USER_COUNT)
+        if self.user_count < imported_count:
+            population.store(self.system.redis_url, self.user_count, imported_count)
+        population.copy(self.redis, max(self.user_count, imported_count), user_count)
         self.user_count = user_count
         return RequestFactory(self.system, user_count)
 
@@ -143,20 +159,21 @@ def main() -> None:
                 endpoint_results = list(benchmark.measure_endpoints(factory))
                 group_results = list(benchmark.measure_groups(factory))
         busy_time_results = benchmark.measure_busy_times()
-        bytes_per_response, event_results = events.measure(system, 100 if options.quick else 1_000, seconds)
+        bytes_per_response, event_results = events.measure(system, EVENT_COUNT, seconds)
     console.print(
         tables.endpoints_table(endpoint_results),
         tables.groups_table(group_results),
         tables.busy_times_table(busy_time_results, GROUP_SIZES[-1]),
     )
     console.print(tables.scaling_table(scaling_results), tables.events_table(event_results))
-    console.print(tables.topologies_table(nodes.measure(seconds)))
-    for line in chain(footprint.measure(), growth.measure(), calendars.measure(), bookings.measure()):
-        console.print(line)
     console.print("Bytes in Redis for each user:", ", ".join(f"{size:.0f}" for size in bytes_per_user))
     console.print(f"Bytes in Redis for each response to an event: {bytes_per_response:.0f}")
     if options.picture:
         chart.draw(group_results, scaling_results, options.picture)
+    console.print(tables.topologies_table(nodes.measure(seconds)))
+    for part in (footprint, growth, calendars, bookings, documents, commands):
+        for line in part.measure():
+            console.print(line)
 
 
 if __name__ == "__main__":

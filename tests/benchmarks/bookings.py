@@ -1,12 +1,14 @@
 """What booking a group costs: `python -m tests.benchmarks.bookings`.
 
-Measures the CPU time of user-service for each request. Each attendee has 20 other meetings.
+Measures the CPU time of user-service for each request. Each attendee has 20 meetings in a pushed calendar.
+At last, one group also gets weekly series in W2Meet: a booking rewrites all reservations of its attendees.
 """
 
 import sys
 import tempfile
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from typing import Any
+from uuid import uuid4
 
 import requests
 
@@ -16,7 +18,9 @@ from tests.support.factories import ALWAYS, create_user
 from tests.support.servers import Redis, Service
 
 GROUP_SIZES = (2, 10, 50, 250)
-ROUNDS = 10
+ROUNDS = 4
+SMALL_GROUP_ROUNDS = 20  # the kernel counts CPU time in steps of 10 ms
+BUSY_GROUP_SIZE, SERIES_PER_ATTENDEE = 25, 20
 YEARLONG_SERIES = {"repeat": "weekly", "until": "2032-12-31", "timezone": "Europe/Berlin"}
 
 
@@ -31,24 +35,48 @@ def measure() -> Iterator[str]:
         for number, email in enumerate(attendees):
             push_meetings(service.url, email, number)
 
-        def book_and_cancel(size: int, round_number: int, **series: Any) -> None:
-            slot = {
-                "start": f"2032-01-{round_number + 5:02}T10:00:00+01:00",
-                "end": f"2032-01-{round_number + 5:02}T11:00:00+01:00",
-            }
-            body = {"title": "Choir", "attendees": attendees[:size], **slot, **series}
-            url = f"{service.url}/bookings/{size}-{round_number}-{len(series)}"
-            requests.put(url, json=body, timeout=60).raise_for_status()
-            requests.delete(url, timeout=60).raise_for_status()
-
         for size in GROUP_SIZES:
             for name, series in {"once": {}, "weekly for a year": YEARLONG_SERIES}.items():
-                book_and_cancel(size, 0, **series)  # warm-up
-                before = get_cpu_seconds([service])
-                for round_number in range(ROUNDS):
-                    book_and_cancel(size, round_number, **series)
-                milliseconds = (get_cpu_seconds([service]) - before) / ROUNDS * 1000
+                milliseconds = measure_booking(service, attendees[:size], **series) * 1000
                 yield f"booking {size} attendees {name}, and canceling it: {milliseconds:.0f} ms of CPU"
+
+        group = attendees[:BUSY_GROUP_SIZE]
+        before = measure_booking(service, group) * 1000
+        book_weekly_series(service.url, group)
+        after = measure_booking(service, group) * 1000
+        yield (
+            f"booking {len(group)} attendees who have {SERIES_PER_ATTENDEE} weekly series each, and canceling it: "
+            f"{after:.0f} ms of CPU, and {before:.0f} ms without the series"
+        )
+
+
+def book(url: str, attendees: Sequence[str], day: int, hour: int, **series: Any) -> None:
+    """Book an hour on a day of January 2032."""
+    slot = {"start": f"2032-01-{day:02}T{hour:02}:00:00+01:00", "end": f"2032-01-{day:02}T{hour + 1:02}:00:00+01:00"}
+    body = {"title": "Choir", "attendees": attendees, **slot, **series}
+    requests.put(url, json=body, timeout=60).raise_for_status()
+
+
+def book_weekly_series(users_url: str, attendees: Sequence[str]) -> None:
+    """Book series for a year, in the afternoons of the working days."""
+    for number in range(SERIES_PER_ATTENDEE):
+        book(f"{users_url}/bookings/series-{number}", attendees, 5 + number % 5, 13 + number // 5, **YEARLONG_SERIES)
+
+
+def measure_booking(service: Service, attendees: Sequence[str], **series: Any) -> float:
+    """Return the CPU seconds to book a morning and to cancel it."""
+
+    def book_and_cancel() -> None:
+        url = f"{service.url}/bookings/{uuid4()}"
+        book(url, attendees, 5, 10, **series)
+        requests.delete(url, timeout=60).raise_for_status()
+
+    book_and_cancel()  # warm-up
+    rounds = SMALL_GROUP_ROUNDS if len(attendees) <= BUSY_GROUP_SIZE else ROUNDS
+    before = get_cpu_seconds([service])
+    for _ in range(rounds):
+        book_and_cancel()
+    return (get_cpu_seconds([service]) - before) / rounds
 
 
 if __name__ == "__main__":

@@ -15,11 +15,9 @@ from tests.benchmarks import population
 from tests.benchmarks.processes import Worker
 from tests.support.commands import command
 from tests.support.servers import Redis, eventually
-from user_service.store import keys
 
 USER_COUNTS = (1_000, 1_000_000)
-IDLE_SECONDS = 60
-BATCH_SIZE = 1_000
+IDLE_SECONDS = 20
 TIMEOUT_SECONDS = 600.0
 
 
@@ -29,7 +27,7 @@ def measure() -> Iterator[str]:
         env = {"REDIS_URL": redis.url, "DJANGO_SETTINGS_MODULE": "user_service.settings"}
         population.store(redis.url, 0, USER_COUNTS[0])
         for count in USER_COUNTS:
-            copy_users(client, count)
+            population.copy(client, USER_COUNTS[0], count)
             mgets_before = count_mgets(client)
             with Worker(command("user_service", "run_worker"), os.environ | env) as worker:
                 eventually(
@@ -42,22 +40,11 @@ def measure() -> Iterator[str]:
                 time.sleep(IDLE_SECONDS)
                 idle_cpu, after = worker.get_cpu_seconds() - startup_cpu, client.info("cpu")
             redis_cpu = sum(after[name] - before[name] for name in ("used_cpu_user", "used_cpu_sys"))
+            minutes = IDLE_SECONDS / 60
             yield (
                 f"{count:,} users: {startup_cpu:.1f} s of CPU at startup, "
-                f"then {idle_cpu:.2f} s per minute in the worker and {redis_cpu:.2f} s in Redis"
+                f"then {idle_cpu / minutes:.2f} s per minute in the worker and {redis_cpu / minutes:.2f} s in Redis"
             )
-
-
-def copy_users(client: Client, count: int) -> None:
-    """Store the first users again under other emails, until there are `count`."""
-    records = [client.get(keys.user(population.email(number))) for number in range(USER_COUNTS[0])]
-    for first in range(USER_COUNTS[0], count, BATCH_SIZE):
-        with client.pipeline(transaction=False) as pipeline:
-            for number in range(first, first + BATCH_SIZE):
-                email = population.email(number)
-                pipeline.set(keys.user(email), records[number % len(records)])
-                pipeline.zadd(keys.user_index(keys.bucket_tag(email)), {email: 0})
-            pipeline.execute()
 
 
 def count_mgets(client: Client) -> int:

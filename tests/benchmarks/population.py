@@ -6,8 +6,12 @@ import random
 import subprocess
 import sys
 import tempfile
+from collections import defaultdict
+
+from redis import Redis
 
 from tests.support.servers import ROOT
+from user_service.store import keys
 
 ZONES = ("Europe/Berlin", "America/New_York", "Asia/Kathmandu", "Australia/Lord_Howe", "UTC")
 WORKING_HOURS = (10, 11, 14, 15)
@@ -44,6 +48,21 @@ def store(redis_url: str, first: int, stop: int) -> None:
             file.write(json.dumps(user) + "\n")
         file.flush()
         _run_python(redis_url, "user_service/manage.py", "import_users", file.name)
+
+
+def copy(client: Redis, first: int, stop: int) -> None:
+    """Like `store`, but much faster: repeat the records of the first users, with their names and ids."""
+    records = client.mget([keys.user(email(number)) for number in range(DISTINCT_GRIDS)])
+    for start in range(first, stop, DISTINCT_GRIDS):
+        numbers = range(start, min(start + DISTINCT_GRIDS, stop))
+        indexes: dict[str, dict[str, int]] = defaultdict(dict)
+        for address in map(email, numbers):
+            indexes[keys.user_index(keys.bucket_tag(address))][address] = 0
+        with client.pipeline(transaction=False) as pipeline:
+            pipeline.mset({keys.user(email(number)): records[number % DISTINCT_GRIDS] for number in numbers})
+            for key, members in indexes.items():
+                pipeline.zadd(key, members)
+            pipeline.execute()
 
 
 def store_meetings(redis_url: str, count: int) -> None:
