@@ -133,7 +133,7 @@ REST_FRAMEWORK: dict[str, Any] = {
     "DEFAULT_PARSER_CLASSES": ["common.api.parsers.JSONParser", "common.api.parsers.FormParser"],
     "DEFAULT_RENDERER_CLASSES": ["common.api.renderers.JSONRenderer", "common.api.renderers.BrowsableAPIRenderer"],
     "DEFAULT_CONTENT_NEGOTIATION_CLASS": "common.api.negotiation.ContentNegotiation",
-    "DEFAULT_SCHEMA_CLASS": "common.api.schema.ServiceAutoSchema",
+    "DEFAULT_SCHEMA_CLASS": "common.api.auto_schema.ServiceAutoSchema",
     "EXCEPTION_HANDLER": "common.api.handlers.problem_exception_handler",
 }
 

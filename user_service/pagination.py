@@ -3,7 +3,7 @@
 import base64
 import re
 from collections.abc import Callable, Sequence
-from typing import Any, ClassVar, Generic, TypeVar
+from typing import TYPE_CHECKING, Any, ClassVar, Generic, TypeVar
 
 from django.http import QueryDict
 from drf_spectacular.utils import extend_schema_field
@@ -11,13 +11,15 @@ from rest_framework import serializers
 from rest_framework.pagination import BasePagination
 from rest_framework.request import Request
 from rest_framework.response import Response
-from rest_framework.views import APIView
 
 from common.api.emails import EMAIL_MAX_LENGTH
 from common.api.fields import IntegerField, TextField
 from common.api.serializers import ServiceSerializer, StrictSerializer
 from user_service.models import User
 from user_service.serializers.users import UserPageSerializer
+
+if TYPE_CHECKING:  # commands start without the views, which load the renderers and gevent
+    from rest_framework.views import APIView
 
 DEFAULT_PAGE_SIZE = 100
 MAX_PAGE_SIZE = 1000
@@ -77,7 +79,7 @@ class KeysetPagination(BasePagination, Generic[T]):
         raise NotImplementedError
 
     def paginate_queryset(  # type: ignore[override]  # there is no ORM, and so no QuerySet
-        self, queryset: Callable[[str, int], Sequence[T]], request: Request | None = None, view: APIView | None = None
+        self, queryset: Callable[[str, int], Sequence[T]], request: Request | None = None, view: "APIView | None" = None
     ) -> list[T]:
         """Return the current page. `queryset(after, count)` returns the first `count` items with a greater key."""
         self.request = request

@@ -1,15 +1,15 @@
 """The command line of a service: `manage.py COMMAND`."""
 
+import gc
 import os
 import sys
-from collections.abc import Iterator
-from contextlib import contextmanager
 from importlib import import_module
 
 from django.core.exceptions import ImproperlyConfigured
 from django.core.management import BaseCommand, ManagementUtility, get_commands
 
 from common import __version__
+from common.management.pipes import exit_on_closed_pipe
 
 # Most of Django's other commands need a database.
 _DEVELOPER_COMMANDS = ("check", "collectstatic", "diffsettings", "shell", "spectacular")
@@ -34,20 +34,6 @@ _SQL_COMMANDS = (
 _THIRD_PARTY_PREFIXES = ("django", "drf_", "rest_")
 
 
-@contextmanager
-def exit_on_closed_pipe() -> Iterator[None]:
-    """Exit with 1, without a traceback, if the reader of standard output has gone, as `head` does."""
-    try:
-        try:
-            yield
-        finally:  # --help ends with SystemExit
-            sys.stdout.flush()
-    except BrokenPipeError:
-        # Python flushes again at exit, which must not fail.
-        os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())
-        sys.exit(1)
-
-
 class ServiceUtility(ManagementUtility):
     """Django's utility, with the version of W2Meet. Its help lists only the commands that are useful here."""
 
@@ -56,7 +42,11 @@ class ServiceUtility(ManagementUtility):
         if self.argv[1:] in (["--version"], ["version"]):
             sys.stdout.write(f"{__version__}\n")
         else:
-            super().execute()
+            gc.disable()  # until the command is loaded: imports create many objects, and hardly any garbage
+            try:
+                super().execute()
+            finally:
+                _resume_garbage_collection()
 
     def fetch_command(self, subcommand: str) -> BaseCommand:
         if subcommand == "test":
@@ -66,7 +56,9 @@ class ServiceUtility(ManagementUtility):
                 f"{subcommand} needs an SQL database, but W2Meet stores its data in Redis. To copy the users, run "
                 "`w2meet user-service export_users`. To save all data, run `w2meet backup`."
             )
-        return super().fetch_command(subcommand)
+        command = super().fetch_command(subcommand)
+        _resume_garbage_collection()
+        return command
 
     def main_help_text(self, commands_only: bool = False) -> str:
         commands = sorted(name for name, app in get_commands().items() if not app.startswith(_THIRD_PARTY_PREFIXES))
@@ -79,6 +71,13 @@ class ServiceUtility(ManagementUtility):
             lines.append(f"  {name:<{width}}  {module.__doc__}")
         developers = f"For developers: {', '.join(_DEVELOPER_COMMANDS)}"
         return "\n".join([*lines, "", developers, f"`{self.prog_name} COMMAND --help` explains a command."])
+
+
+def _resume_garbage_collection() -> None:
+    """Collect garbage again, but skip the objects that exist by now, also when Python exits."""
+    if not gc.isenabled():
+        gc.freeze()
+        gc.enable()
 
 
 def main(settings_module: str, argv: list[str] | None = None) -> None:

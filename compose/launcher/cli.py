@@ -1,17 +1,19 @@
-"""The `w2meet` command: runs the whole system, a backup, or a management command of one service."""
+"""The `w2meet` command: runs the whole system, a backup, or a management command of one service.
+
+Each subcommand imports what it needs when it runs, so that the others and `--help` start quickly.
+"""
 
 import os
 import signal
 import sys
-from argparse import ArgumentParser, RawDescriptionHelpFormatter
-from urllib.request import getproxies
+from argparse import ArgumentParser, Namespace, RawDescriptionHelpFormatter
+from functools import cache
 
 from django.core.exceptions import ImproperlyConfigured
 
 from common import __version__
-from common.management.cli import ServiceUtility, exit_on_closed_pipe
-from compose.launcher import config, redis_data, run
-from compose.launcher.shared_settings import use_shared_settings, validate_running
+from common.management.pipes import exit_on_closed_pipe
+from compose.launcher import config
 
 EXAMPLES = """\
 examples:
@@ -26,28 +28,43 @@ examples:
 def main() -> None:
     """Run the subcommand. An invalid setting exits with a one-line message."""
     service = sys.argv[1] if len(sys.argv) > 1 else ""
-    _export_proxies()
     try:
         if service in config.SERVICES:
-            _validate_service(service, *sys.argv[2:3])
-            if service == "user-service" and _uses_store(*sys.argv[2:]):
-                validate_running()
-            use_shared_settings()
-            os.environ.update(DJANGO_SETTINGS_MODULE=f"{config.package_name(service)}.settings")
-            ServiceUtility([f"w2meet {service}", *sys.argv[2:]]).execute()
+            _run_management_command(service, *sys.argv[2:])
         else:
             with exit_on_closed_pipe():
                 arguments = _build_parser().parse_args()
-            if arguments.command == "run":
-                run.main()
-            else:
-                sys.exit(redis_data.run_script(arguments.command, *arguments.file))
+            _run_launcher_command(arguments)
     except ImproperlyConfigured as exc:
         sys.exit(str(exc))
     except KeyboardInterrupt:  # Ctrl-C before the supervisor has installed its signal handlers
         sys.exit(128 + signal.SIGINT)
 
 
+def _run_management_command(service: str, *arguments: str) -> None:
+    from common.management.cli import ServiceUtility  # noqa: PLC0415
+    from compose.launcher.shared_settings import use_shared_settings, validate_running  # noqa: PLC0415
+
+    _export_proxies()
+    _validate_service(service, *arguments[:1])
+    if service == "user-service" and _uses_store(*arguments):
+        validate_running()
+    use_shared_settings()
+    os.environ.update(DJANGO_SETTINGS_MODULE=f"{config.package_name(service)}.settings")
+    ServiceUtility([f"w2meet {service}", *arguments]).execute()
+
+
+def _run_launcher_command(arguments: Namespace) -> None:
+    from compose.launcher import redis_data, run  # noqa: PLC0415
+
+    _export_proxies()
+    if arguments.command == "run":
+        run.main()
+    else:
+        sys.exit(redis_data.run_script(arguments.command, *arguments.file))
+
+
+@cache
 def _find_commands(service: str) -> set[str]:
     """Return the names of the commands in the package of a service, also those of disabled optional apps."""
     modules = (config.ROOT / config.package_name(service)).glob("**/management/commands/[!_]*.py")
@@ -71,6 +88,8 @@ def _uses_store(command: str = "help", *arguments: str) -> bool:
 
 def _export_proxies() -> None:
     """Set at least one proxy variable. Otherwise, forked processes ask macOS for its proxies, and may crash."""
+    from urllib.request import getproxies  # noqa: PLC0415
+
     proxies = getproxies()
     proxies.setdefault("no", f"localhost,{config.HOST}")
     for scheme, value in proxies.items():
@@ -86,7 +105,11 @@ def _build_parser() -> ArgumentParser:
     )
     parser.add_argument("--version", action="version", version=__version__)
     commands = parser.add_subparsers(title="commands", dest="command", metavar="COMMAND", required=True)
-    commands.add_parser("run", help="start Redis and the three services, until Ctrl-C", description=run.__doc__)
+    commands.add_parser(
+        "run",
+        help="start Redis and the three services, until Ctrl-C",
+        description="Run the whole system on this machine, without containers.",
+    )
     commands.add_parser("backup", help="save the data in a tar file").add_argument("file", nargs=1)
     commands.add_parser("restore", help="replace the data with a backup").add_argument("file", nargs=1)
     commands.add_parser("repair", help="cut the damaged end off Redis's append-only file").set_defaults(file=[])

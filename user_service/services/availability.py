@@ -8,7 +8,6 @@ from common.domain import group
 from common.domain.intervals import Interval, subtract
 from user_service.access.models import Caller, Scope
 from user_service.exceptions import HiddenUsers, UnknownUser
-from user_service.ical import writer
 from user_service.models import Availability, Overrides, User
 from user_service.services.overrides import validate_override_count
 from user_service.services.sharing import is_visible
@@ -96,6 +95,8 @@ def replace_availability(
         validate_new_timezone(changes, user.timezone)
         validate_override_count(changes["overrides"])
         if validate_ical_size:
+            from user_service.ical import writer  # noqa: PLC0415  commands start without the iCalendar library
+
             writer.validate_size(changes["overrides"])
         return changes
 

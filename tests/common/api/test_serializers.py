@@ -12,9 +12,9 @@ from drf_spectacular.openapi import AutoSchema
 from rest_framework import serializers
 from rest_framework.exceptions import ErrorDetail, ValidationError
 
+from common.api.auto_schema import TextFieldExtension
 from common.api.exceptions import flatten_errors
 from common.api.fields import IntegerField, ListField, TextField
-from common.api.schema import TextFieldExtension
 from common.api.serializers import Errors, ServiceSerializer, StrictSerializer
 
 
