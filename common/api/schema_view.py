@@ -15,7 +15,7 @@ from rest_framework.request import Request
 class SchemaView(SpectacularAPIView):
     """Builds the document once for each format. All callers get the same one, so the generator sees no request."""
 
-    documents: ClassVar[dict[str, bytes]] = {}  # by format. Pass a dictionary of its own to each `as_view`.
+    documents: ClassVar[dict[str, str | bytes]] = {}  # by format. Pass a dictionary of its own to each `as_view`.
 
     @extend_schema(exclude=True)
     def get(self, request: Request, *args: Any, **kwargs: Any) -> HttpResponse:

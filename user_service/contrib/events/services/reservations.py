@@ -178,7 +178,7 @@ def get_other_busy_intervals(
     copy at a time at which the user was already busy when the event was scheduled.
     """
     if not slots:
-        return []
+        return ()
     own, others = _split_reservations(calendars, event_ids)
     prior_conflicts = _slots_in_state(own, ReservationState.PRIOR_CONFLICT)
     own_slots = [slot for slot in _slots_in_state(own, ReservationState.CONFIRMED) if slot not in prior_conflicts]
