@@ -64,6 +64,17 @@ def compute_overlaps(user: User, meetings: Sequence[UserMeeting]) -> list[Meetin
     return list(pairs.values())
 
 
+def can_only_overlap(user: User, meetings: Sequence[UserMeeting]) -> bool:
+    """Return whether nothing but other meetings can block these ones. This is much cheaper than checking each."""
+    if user.has_calendar:
+        return False
+    time = merge(slot for meeting in meetings for slot in meeting.slots)
+    if not time:
+        return True
+    window = time[0][0], time[-1][1]
+    return not subtract(time, user.to_availability(*window).compute_available(*window))
+
+
 def find_unavailability(user: User, meetings: Sequence[UserMeeting]) -> list[Unavailability]:
     """Return at which of these meetings a user is not free, with one item for each meeting and reason.
 

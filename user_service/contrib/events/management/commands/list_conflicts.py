@@ -10,6 +10,7 @@ from user_service.contrib.events.services.conflicts import (
     OTHER_MEETING,
     MeetingOverlap,
     Unavailability,
+    can_only_overlap,
     compute_overlaps,
     find_unavailability,
     iter_upcoming_meetings,
@@ -37,7 +38,8 @@ class Command(ServiceCommand):
         pages = (list(iter_upcoming_meetings(page)) for page in users.iter_pages(USERS_PER_PAGE))
         for user, meetings in self.track_pages(pages, "Users with meetings"):
             overlaps += compute_overlaps(user, meetings)
-            unavailable += [item for item in find_unavailability(user, meetings) if item.reason != OTHER_MEETING]
+            if not can_only_overlap(user, meetings):
+                unavailable += [item for item in find_unavailability(user, meetings) if item.reason != OTHER_MEETING]
 
         if options["json"]:
             self.write_json(
