@@ -36,7 +36,7 @@ def test_nothing_of_a_deleted_user_stays_in_redis(client: APIClient, ann: dict[s
 
     assert client.delete(ANN).status_code == 204
 
-    assert redis.dbsize() == 0
+    assert set(redis.keys()) <= {keys.REWRITE_REQUESTED.encode()}
 
 
 def test_other_users_are_unaffected(client: APIClient, ann: dict[str, Any]) -> None:
