@@ -138,7 +138,7 @@ def test_creating_users_needs_the_scope_users_write(
 def test_mistyped_path_below_a_user_is_not_blamed_on_the_scopes(api_request: APIRequest, ann: str, email: str) -> None:
     response = api_request("GET", f"/users/{email}/availabilty", ann)
 
-    assert_problem(response, 403, code="permission-denied")
+    assert_problem(response, 404, code="not-found")
     assert response.json()["detail"].startswith("Unknown path below a user: availabilty. Known paths: availability")
 
 

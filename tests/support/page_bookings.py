@@ -46,8 +46,8 @@ def get_busy_times(api_request: Any, email: str) -> list[str]:
 
 def reschedule(browser: Client, path: str, begin: str) -> Any:
     """Reschedule to a typed time in Europe/Berlin."""
-    form = read_form(browser.get(f"{path}?another"))
-    return browser.post(f"{path}/slot", form | {"begin": begin, "timezone": "Europe/Berlin"})
+    form = read_form(browser.get(f"{path}/reschedule?manual"))
+    return browser.post(f"{path}/reschedule", form | {"begin": begin, "timezone": "Europe/Berlin"})
 
 
 def decline(browser: Client, path: str, name: str) -> None:

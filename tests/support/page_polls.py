@@ -66,7 +66,7 @@ class Poll:
         if state == "a series":
             self.schedule_anyway(repeat="weekly", until="2030-01-21")
         elif state not in ("open", "past the deadline"):
-            self.schedule()
+            self.schedule_anyway()
         match state:
             case "past the deadline":
                 time_machine.move_to(AFTER_DEADLINE)

@@ -275,7 +275,7 @@ def test_root_is_headed_with_the_name_of_the_service(client: APIClient) -> None:
 def test_unknown_path_below_a_user_names_the_known_ones(client: APIClient, method: str, subpath: str) -> None:
     response = client.generic(method, f"/users/ann@example.org/{subpath}")
 
-    assert_problem(response, 404, code="unknown-user")
+    assert_problem(response, 404, code="not-found")
     mistake, _, known = response.json()["detail"].removesuffix(".").partition(" Known paths: ")
     assert mistake == f"Unknown path below a user: {subpath}."
     assert {"availability", "overrides", "overrides/{date}", "sharing"} <= set(known.split(", "))

@@ -78,11 +78,11 @@ def test_rescheduling_does_not_reveal_availability_that_is_no_longer_shared(
     path = book(browser, BOB)
     assert api_request("PUT", f"/users/{BOB}/sharing", bob, {"rule": "nobody"}).status_code == 200
 
-    form = read_form(browser.get(f"{path}?another")) | {"timezone": "UTC"}
+    form = read_form(browser.get(f"{path}/reschedule?manual")) | {"timezone": "UTC"}
     afternoon = {"intervals": [{"start": "10:00", "end": "18:00"}]}
     assert api_request("PUT", f"/users/{ANN}/overrides/2030-01-07", ann, afternoon).status_code == 201
     for begin in ("2030-01-07T10:00", "2030-01-07T15:00"):  # one suits Bob, the other does not
-        response = browser.post(f"{path}/slot", form | {"begin": begin})
+        response = browser.post(f"{path}/reschedule", form | {"begin": begin})
         assert ("Bob no longer shares" in response.text, "Bob can’t come" in response.text) == (True, False)
 
 
@@ -110,11 +110,11 @@ def test_organizer_needs_no_key_on_another_device(ann: str, bob: str) -> None:
     laptop = browse(ann)
 
     page = laptop.get(path)
-    moved = read_form(laptop.get(f"{path}?another")) | {"begin": "2030-01-07T10:30", "timezone": "UTC"}
+    moved = read_form(laptop.get(f"{path}/reschedule?manual")) | {"begin": "2030-01-07T10:30", "timezone": "UTC"}
 
     assert f'href="{path}/reschedule"' in page.text
     assert f"{path}#" not in page.text, "there is no personal link to show"
-    assert laptop.post(f"{path}/slot", moved).status_code == 302
+    assert laptop.post(f"{path}/reschedule", moved).status_code == 302
     assert laptop.post(f"{path}/change", read_form(page) | {"delete": "1", "sure": "delete"}).status_code == 302
     assert browse().get(path).status_code == 404
 
@@ -125,9 +125,13 @@ def test_key_alone_cannot_reschedule_or_invite(ann: str, bob: str) -> None:
     phone = browse()
     phone.cookies["w2meet_event"] = renew_organizer_key(path.rpartition("/")[2])
 
-    form = read_form(phone.get(f"{path}?another")) | {"begin": "2030-01-07T10:30", "timezone": "UTC", "email": EVE}
+    form = read_form(phone.get(f"{path}/reschedule?manual")) | {
+        "begin": "2030-01-07T10:30",
+        "timezone": "UTC",
+        "email": EVE,
+    }
 
-    for action in ("slot", "invite"):
+    for action in ("reschedule", "invite"):
         assert phone.post(f"{path}/{action}", form)["Location"].startswith("/login?next=")
 
 

@@ -45,6 +45,10 @@ def at(day: int, hour: int) -> dict[str, str]:
     return {"start": start, "end": end, "timezone": TEHRAN}
 
 
+def move(browser: Client, path: str, **typed: str) -> Any:
+    return browser.post(f"{path}/reschedule", read_form(browser.get(f"{path}/reschedule?manual")) | typed)
+
+
 def schedule(browser: Client, path: str, **typed: str) -> Any:
     return browser.post(f"{path}/slot", read_form(browser.get(f"{path}?another")) | typed)
 
@@ -151,7 +155,7 @@ def test_restored_date_is_confirmed_as_it_is_listed(organizer: Client, series: s
 def test_warnings_and_until_of_a_booking_are_in_the_time_zone_of_its_start(organizer: Client, series: str) -> None:
     book(Client(), [BEN], **at(14, 11))
 
-    page = schedule(organizer, series, begin="2030-01-06T22:00")
+    page = move(organizer, series, begin="2030-01-06T22:00")
 
     assert_shows(page, "On Sun 13 Jan")
     assert read_form(page)["until"] == ["2030-01-27"]
@@ -160,7 +164,7 @@ def test_warnings_and_until_of_a_booking_are_in_the_time_zone_of_its_start(organ
 
 
 def test_rejected_time_of_a_booking_keeps_its_time_zone(organizer: Client, series: str) -> None:
-    page = schedule(organizer, series, begin="")
+    page = move(organizer, series, begin="")
     assert_shows(page, "Sun 6 Jan")
 
     organizer.post(f"{series}/reschedule", read_form(page) | {"begin": "2030-01-06T22:00", "until": "2030-02-03"})

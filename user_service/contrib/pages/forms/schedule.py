@@ -115,9 +115,6 @@ def _parse_typed_time(data: QueryDict, event: Event) -> Slot:
 def _get_series_data(
     data: QueryDict, event: Event, slot: Slot, page_tz: ZoneInfo, skipped: Sequence[str]
 ) -> dict[str, Any]:
-    if event.is_booking and event.series:  # a booking keeps its series when it is moved
-        series = event.series
-        return {"repeat": series.repeat, "until": str(series.until), "skipped": [str(day) for day in series.skipped]}
     if not data.get("repeat"):
         return {}
     series_data = {"repeat": data["repeat"], "skipped": skipped}

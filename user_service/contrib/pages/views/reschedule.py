@@ -71,10 +71,10 @@ class RescheduleView(EventPageView):
         require_organizer(request, aggregate.event)
         if not aggregate.event.is_booking:
             return HttpResponseRedirect(event_path(event_id))
-        return submit_reschedule_form(request, aggregate)
+        return _submit(request, aggregate)
 
 
-def submit_reschedule_form(request: HttpRequest, aggregate: EventAggregate) -> HttpResponse:
+def _submit(request: HttpRequest, aggregate: EventAggregate) -> HttpResponse:
     """Save the new time, or show the form again: with its errors, or with warnings that the organizer has not seen."""
     shown = _get_shown_meeting(request, aggregate)
     form = RescheduleForm(shown.event, {name: request.POST.get(name, "") for name in RescheduleForm.base_fields})

@@ -7,6 +7,7 @@ from zoneinfo import ZoneInfo
 
 from django.http import HttpRequest, HttpResponse, HttpResponseRedirect
 from django.template.loader import render_to_string
+from django.urls import reverse
 from django.utils import timezone
 from django.utils.translation import gettext
 from rest_framework.exceptions import ValidationError
@@ -30,7 +31,6 @@ from user_service.contrib.pages.local_times import get_page_timezone
 from user_service.contrib.pages.paths import event_path, series_date_path
 from user_service.contrib.pages.permissions import require_organizer
 from user_service.contrib.pages.views.base import Confirmation, ConfirmView
-from user_service.contrib.pages.views.reschedule import submit_reschedule_form
 
 _SCHEDULE_ANYWAY = "agree"  # the action that confirms a time despite conflicts
 _RESTORE_ANYWAY = "restore"  # the same for a skipped date
@@ -54,14 +54,11 @@ class ScheduleView(ConfirmView):
         require_organizer(request, event)
         if event.series and ("skip" in request.POST or "hold" in request.POST):
             return self._toggle_date(event)
-        is_typed_time = "drop" not in request.POST and not request.POST.get("slot")
-        if event.is_booking and is_typed_time:
-            return submit_reschedule_form(request, aggregate)
+        if event.is_booking:
+            return HttpResponseRedirect(reverse("event-page-reschedule", args=[event_id]))
 
         try:
             requested = parse_schedule_form(request.POST, aggregate, get_page_timezone(request, event))
-            if event.rules.needs_everyone:  # the service then checks all attendees
-                return self._schedule(requested.event, needs=None)
             return self._schedule_poll(aggregate, requested.event, requested.needs)
         except ValidationError as exc:
             raise InvalidRequest(_format_errors(exc)) from None
