@@ -108,6 +108,14 @@ def _matches(expected: Any, actual: Any) -> bool:
     return bool(expected == actual)
 
 
+def read_first_token_command(installation: str) -> str:
+    """Return the manual's command that creates the first token with "Compose" or on "Kubernetes"."""
+    page = (ROOT / "user_service/access/README.md").read_text()
+    (program,) = re.findall(f"^- {installation}: `(.*)`$", page, re.MULTILINE)
+    (arguments,) = re.findall(r"w2meet user-service (create_token [^)]*)\)", page)
+    return f"{program} {arguments}"
+
+
 def find_links(page: Path) -> list[tuple[str, str]]:
     """Return the path and the heading of each link to a file of this repository."""
     text = re.sub(r"^```.*?^```$", "", (ROOT / page).read_text(), flags=re.MULTILINE | re.DOTALL)

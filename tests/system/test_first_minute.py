@@ -57,11 +57,11 @@ def test_root_shows_how_the_services_relate(running: System, service: str) -> No
     assert [name for attributes, _, name in steps if "aria-current" in attributes] == [service]
 
 
-def test_command_for_containers_is_that_of_the_readme(running: System) -> None:
+def test_command_for_containers_is_that_of_the_manual(running: System) -> None:
     _, command = find_commands(browse(running.suggestions).text)
 
     assert command.startswith("docker compose ")
-    assert command in (ROOT / "README.md").read_text()
+    assert command in (ROOT / "compose" / "README.md").read_text()
 
 
 @pytest.mark.parametrize("service", SERVICES)

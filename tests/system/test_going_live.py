@@ -18,7 +18,7 @@ from compose.launcher.config import SERVICES, env_name
 from tests.support import chromium
 from tests.support.containers import TIMEOUT_SECONDS, get_clean_env
 from tests.support.debian import unpack
-from tests.support.documentation import describe_difference, parse_session
+from tests.support.documentation import describe_difference, parse_session, read_first_token_command
 from tests.support.proxy import MANUAL, NAME, Proxy
 from tests.support.servers import HOST, ROOT, eventually, free_port
 
@@ -27,7 +27,7 @@ pytestmark = pytest.mark.compose
 DC = "docker compose -f compose/compose.yaml"
 SITE = f"https://{NAME}"
 CONTAINERS = MANUAL.partition("## Containers")[2].partition("### Proxies")[0]
-CREATE_SETTINGS, START, APPLY_SETTINGS, CREATE_TOKEN, CHECK = re.findall(r"```sh\n(.*?)```", CONTAINERS, re.DOTALL)
+CREATE_SETTINGS, START, APPLY_SETTINGS, CHECK = re.findall(r"```sh\n(.*?)```", CONTAINERS, re.DOTALL)
 
 
 class Checkout:
@@ -77,7 +77,7 @@ def test_system_goes_live_by_the_manual(checkout: Checkout, tmp_path: Path) -> N
     production = CONTAINERS.replace("=SECRET", f"={secrets.token_hex(24)}")
     checkout.configure(**dict(re.findall(r"^([A-Z_]+)=(.+)$", production, re.MULTILINE)))
     checkout.run(APPLY_SETTINGS)
-    token = checkout.run(CREATE_TOKEN).split()[-1]
+    token = checkout.run(read_first_token_command("Compose")).split()[-1]
     checkout.run(CHECK)
 
     with Proxy(str(nginx), tmp_path, checkout.url) as proxy, sync_playwright() as playwright:

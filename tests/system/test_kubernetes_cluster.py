@@ -17,6 +17,7 @@ from compose.launcher.config import SERVICES
 from tests.support.backups import BACKUP_CHECKS, Operator
 from tests.support.certificates import create_server_context
 from tests.support.containers import REDIS_IMAGE
+from tests.support.documentation import read_first_token_command
 from tests.support.kubernetes import NAME, READER, REGISTRY, Checkout, Cluster, read_commands, run
 from tests.support.servers import eventually
 
@@ -139,7 +140,7 @@ def browser(checkout: Checkout) -> requests.Session:
     """A client with the first token. The manual's commands install the system, without a pause between them."""
     install = read_commands("kubectl apply").replace("INGRESS-CONTROLLER", "default").replace("TLS-FOLDER", ".")
     run(install, checkout.folder)
-    token = run(read_commands("kubectl -n w2meet exec deploy/user-service")).split()[-1]
+    token = run(read_first_token_command("Kubernetes")).split()[-1]
     run(read_commands("kubectl -n w2meet exec deploy/suggestion-service"))
     session = requests.Session()
     session.verify = str(checkout.folder / "authority.pem")

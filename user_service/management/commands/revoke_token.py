@@ -7,7 +7,7 @@ from django.core.management.base import CommandError, CommandParser
 
 from common.management.base import ServiceCommand
 from common.management.options import add_email_argument
-from user_service.access.services.tokens import revoke_descendants, revoke_token, select_descendants
+from user_service.access.services.tokens import RECENT_ANCESTORS, revoke_descendants, revoke_token, select_descendants
 from user_service.audit import identify_token, look_up_user
 from user_service.exceptions import UnknownToken
 from user_service.store import tokens
@@ -28,7 +28,10 @@ class Command(ServiceCommand):
         parser.add_argument(
             "--with-descendants",
             action="store_true",
-            help="Revoke the descendants even if the token itself has expired or was already revoked.",
+            help=(
+                "Revoke the descendants even if the token itself has expired or was already revoked. "
+                f"This follows a chain of up to {RECENT_ANCESTORS} tokens, in which each has created the next."
+            ),
         )
 
     def handle(self, *args: Any, **options: Any) -> None:
