@@ -324,6 +324,50 @@ def test_responses_are_the_same_whatever_she_does_outside_her_response(poll, boo
     assert [status for status, _ in before[1]] == [409, 409]
 
 
+# Hours that someone else marks for her
+
+
+@pytest.fixture
+def mark_all_day(poll):
+    """Ann extends the poll until 18:00, and marks all of it in Dora's response."""
+    poll.call("PATCH", "", {"end": "18:00", "required_people": ["Dora"]})
+    poll.call("PUT", "/people/Dora", {"intervals": [{"day": "monday", "start": "09:00", "end": "18:00"}]})
+
+
+@both_responses
+@pytest.mark.usefixtures("mark_all_day")
+def test_organizer_cannot_read_her_meetings_by_marking_hours_for_her(poll, book, put_slot, query):
+    book()
+    book("private", **at("14:00", "15:00"))
+    poll.call("PUT", "/people/Dora", {"intervals": [{"day": "monday", "start": "09:00", "end": "17:00"}]})
+
+    assert query(poll) == ["07 09:00-10:00", "07 17:00-18:00"]
+    assert put_slot(poll).status_code == 409
+    assert put_slot(poll, **at("14:00", "15:00")).status_code == 200
+    assert get_reserved(poll) == []
+
+
+@pytest.mark.usefixtures("mark_all_day")
+def test_hours_that_the_organizer_has_added_are_reserved_only_on_request(poll, phone):
+    poll.schedule(**at("10:30", "11:30"))
+    assert get_reserved(poll) == ["07 10:30-11:00"]
+    assert "This poll reserves only part of the meeting for you" in read_text(phone.get(poll.path))
+
+    poll.schedule_anyway(**at("10:30", "11:30"))
+    assert get_reserved(poll) == ["07 10:30-11:30"]
+
+
+@pytest.mark.usefixtures("mark_all_day")
+def test_added_hours_become_hers_when_she_saves(poll, phone, book, query):
+    book(**at("14:00", "15:00"))
+
+    save(phone, poll.path)
+
+    assert query(poll) == ["07 14:00-15:00"]
+    poll.schedule(**at("15:00", "16:00"))
+    assert get_reserved(poll) == ["07 15:00-16:00"]
+
+
 # Undoing a decline
 
 

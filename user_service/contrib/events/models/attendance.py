@@ -1,5 +1,6 @@
 """Which days and meetings of an event suit a participant."""
 
+from dataclasses import replace
 from datetime import date
 from zoneinfo import ZoneInfo
 
@@ -50,6 +51,15 @@ def compute_marked_intervals(event: Event, participant: Participant, start: int,
     if not event.is_all_day:
         return marked
     return get_free_days(event, marked, get_timezone(participant.timezone), lookup_range, needs_whole_day=False)
+
+
+def compute_added_intervals(event: Event, participant: Participant, start: int, end: int) -> Intervals:
+    """Return the time that someone else has marked for the owner of a response. It counts like a guest's."""
+    if not participant.own_timezone:
+        return ()
+    own = replace(participant, hours=participant.own_hours, timezone=participant.own_timezone)
+    marked = compute_marked_intervals(event, participant, start, end)
+    return subtract(marked, compute_marked_intervals(event, own, start, end))
 
 
 def get_lookup_range(event: Event, start: int, end: int) -> tuple[int, int]:

@@ -12,6 +12,7 @@ from common.domain.intervals import Intervals, clip, intersect, merge, subtract
 from user_service.contrib.events.models import changes
 from user_service.contrib.events.models.aggregate import EventAggregate
 from user_service.contrib.events.models.attendance import (
+    compute_added_intervals,
     compute_reserved_time,
     compute_unmarked_meetings,
     get_unreserved_time,
@@ -103,7 +104,10 @@ def get_reservation_gains(old: EventAggregate, new: EventAggregate, now: datetim
 
 
 def with_unreserved_time(old: Event, new: EventAggregate, gains: Gains, busy: Conflicts) -> EventAggregate:
-    """Record the gained time in which users are busy. Time that was not reserved, nor checked now, stays so."""
+    """Record the gained time in which users are busy, or which they have not marked themselves.
+
+    Time that was not reserved, nor checked now, stays so.
+    """
     if not new.event.rules.takes_responses:
         return new
     checked_names = {new.resolve_name(name): name for name in gains}
@@ -111,11 +115,14 @@ def with_unreserved_time(old: Event, new: EventAggregate, gains: Gains, busy: Co
     participants = dict(new.participants)
     for key, participant in new.participants.items():
         name = checked_names.get(key, "")
-        if not (participant.unreserved or (participant.reserves_time and (is_rescheduled or name in busy))):
+        can_lose_time = is_rescheduled or name in busy or participant.own_timezone
+        if not (participant.unreserved or (participant.reserves_time and can_lose_time)):
             continue
         own_gains = gains.get(name, ())
         gained = merge(part for gain in own_gains for part in gain.time)
         taken = [part for gain in own_gains if gain.slot in busy.get(name, ()) for part in gain.time]
+        if gained:
+            taken += intersect(gained, compute_added_intervals(new.event, participant, gained[0][0], gained[-1][1]))
         former = merge([*get_unreserved_time(old, participant), *compute_unmarked_meetings(old, participant)])
         participants[key] = _with_unreserved(new.event, participant, merge([*subtract(former, gained), *taken]))
     return replace(new, participants=participants)

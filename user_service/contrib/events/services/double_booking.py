@@ -46,11 +46,11 @@ def update_and_reserve(event_id: str, edit: Edit, credentials: Credentials) -> E
 def find_double_bookings(credentials: Credentials, old: EventAggregate, new: EventAggregate, gains: Gains) -> Conflicts:
     """Return the gains that a poll cannot reserve. Only a user may learn of their meetings outside their response."""
     users = [(owner, other) for owner, other in new.reserving_participants if other.name in gains]
-    sees_all = all(_sees_all_meetings(credentials, owner) for owner, _ in users)
+    sees_all = all(sees_all_meetings(credentials, owner) for owner, _ in users)
     return get_double_bookings(new.event, {other.name: other for _, other in users}, gains, sees_all=sees_all)
 
 
-def _sees_all_meetings(credentials: Credentials, owner: Owner) -> bool:
+def sees_all_meetings(credentials: Credentials, owner: Owner) -> bool:
     """A response's key is not enough, and neither is a link to another address: the organizer can get both."""
     caller = credentials.own_caller
     is_logged_in = caller is not None and caller.is_self(owner.email)

@@ -9,6 +9,7 @@ from user_service.access.models import Caller
 from user_service.contrib.events.identifiers import build_keyless_digest, generate_key, hash_key
 from user_service.contrib.events.models import Event, EventAggregate, Owner, Participant
 from user_service.contrib.events.permissions import Credentials
+from user_service.contrib.events.services.double_booking import sees_all_meetings
 from user_service.contrib.events.services.meetings import get_logged_in_user
 from user_service.models import User
 from user_service.store import users
@@ -65,6 +66,20 @@ def keep_user_of_week(event: Event, participant: Participant, credentials: Crede
     if credentials.matches_key(participant.key_digest) or event.has_organizer_key(participant):
         return participant
     return replace(participant, key_digest=_build_unmatched_digest())
+
+
+def with_own_hours(
+    aggregate: EventAggregate, old: Participant, new: Participant, credentials: Credentials
+) -> Participant:
+    """Remember which hours the owner has offered if someone else changes them, until the owner saves again."""
+    if new.is_user or new.owner is None:
+        return new
+    if old.owner != new.owner or sees_all_meetings(credentials, new.owner) or is_organizers_own(aggregate, new):
+        return replace(new, own_hours={}, own_timezone="")
+    if old.own_timezone or (old.hours, old.timezone) == (new.hours, new.timezone):
+        return new
+    hours, timezone = old.resolve_seen_hours(aggregate.event.get_poll()) if old.is_user else (old.hours, old.timezone)
+    return replace(new, own_hours=hours, own_timezone=timezone)
 
 
 def give_to_key(participant: Participant, key: str) -> Participant:
