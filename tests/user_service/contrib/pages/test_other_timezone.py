@@ -46,7 +46,8 @@ def at(day: int, hour: int) -> dict[str, str]:
 
 
 def move(browser: Client, path: str, **typed: str) -> Any:
-    return browser.post(f"{path}/reschedule", read_form(browser.get(f"{path}/reschedule?manual")) | typed)
+    form = read_form(browser.get(f"{path}/reschedule?manual")) | {"timezone": HONOLULU, "until": ""}
+    return browser.post(f"{path}/reschedule", form | typed)
 
 
 def schedule(browser: Client, path: str, **typed: str) -> Any:
