@@ -7,6 +7,7 @@ from django.utils.translation import gettext, gettext_lazy
 from rest_framework.exceptions import PermissionDenied
 
 from common.api.exceptions import APIProblem, Conflict, ServiceUnavailable, format_names
+from user_service.access.crypto import PREFIX as SECRET_PREFIX
 from user_service.models import MAX_OVERRIDES
 
 
@@ -103,7 +104,13 @@ class UnknownToken(APIProblem):
     default_code = "unknown-token"
 
     def __init__(self, email: str, token_id: str) -> None:
-        super().__init__(f"There is no token {token_id} of {email}.")
+        if token_id.startswith(SECRET_PREFIX):
+            super().__init__(
+                "This is a token, not its id. Nothing has changed. Look up the id with list_tokens or GET /tokens, "
+                "where hint is the end of the token."
+            )
+        else:
+            super().__init__(f"There is no token {token_id} of {email}.")
 
 
 class TooManyTokens(Conflict):

@@ -13,6 +13,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from tests.support.access import ANN, BOB, APIRequest, CreateToken
+from tests.support.commands import call
 from tests.support.problems import assert_problem, get_field_errors
 from tests.support.servers import eventually
 from user_service.access import crypto
@@ -128,6 +129,16 @@ def test_tokens_of_other_users_return_404(ann: str, bob: str, api_request: APIRe
     assert_problem(rejected, 404, f"There is no token {bobs}")
     assert_problem(unknown, 404, "There is no token nothing")
     assert api_request("GET", "/me", bob).status_code == 200
+
+
+def test_secret_in_place_of_the_id_names_the_remedy_and_is_not_repeated(ann: str, api_request: APIRequest) -> None:
+    result = call("revoke_token", ANN, ann)
+    response = api_request("DELETE", f"/tokens/{ann}", ann)
+
+    assert (result.code, response.status_code) == (1, 404)
+    for message in (result.err, response.json()["detail"]):
+        assert "This is a token, not its id. Nothing has changed." in message
+        assert ann not in message
 
 
 def test_expired_token_returns_401(ann: str, create_token: CreateToken, api_request: APIRequest) -> None:
