@@ -73,14 +73,15 @@ def test_conflict_in_a_poll_does_not_tell_whose_calendar_is_unread(api_request, 
     assert rejected.json()["detail"].startswith("Ben is not free at this time. Someone’s calendar")
 
 
-def test_conflict_says_how_far_a_calendar_has_been_read(client, book):
+@pytest.mark.parametrize(("fields", "time"), [({}, "00:00"), ({"timezone": "Asia/Tokyo"}, "09:00")])
+def test_conflict_says_how_far_a_calendar_has_been_read(client, book, fields, time):
     with time_machine.travel("2028-12-01T12:00Z"):
         put(client, WORK, calendar())
         sync_due()
 
-        detail = book("1", hour(10)).json()["detail"]
+        detail = book("1", hour(10), **fields).json()["detail"]
 
-    assert f"A calendar of {ANN} has only been read until Sun 6 Jan 2030, " in detail
+    assert f"A calendar of {ANN} has only been read until Sun 6 Jan 2030, {time}, " in detail
 
 
 def test_conflict_does_not_mention_the_calendar_of_an_attendee_who_is_free(client, book):

@@ -42,6 +42,6 @@ def explain_unread_time(aggregate: EventAggregate, conflicts: Conflicts) -> list
     gaps = {user.email: user.sync_status.gap for user in users if user.sync_status and user.sync_status.gap}
     if not event.api_booking:
         return ["Someone’s calendar isn’t fully synced."] if gaps else []
-    tz = get_timezone(event.timezone)
+    tz = get_timezone(event.api_booking.invitation_timezone or event.timezone)
     sentences = [format_gap(email, gap, tz) for email, gap in gaps.items() if gap.start < max(conflicts[email])[1]]
     return sentences[:MAX_NAMES_IN_NOTES]
