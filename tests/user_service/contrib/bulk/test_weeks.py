@@ -39,6 +39,7 @@ def test_column_of_hours_is_found_by_a_word_in_its_header(client, header):
         ("Montag,Dienstag / 9-12 Uhr,9-12 Uhr", TWO_MORNINGS),
         ("Availability [Monday],Tuesday hours / 9-12,9-12", TWO_MORNINGS),
         ("Mon start,Mon end,Tue start,Tue end / 9:00,12:00,,", MORNING),
+        ("Mon morning,Mon afternoon / 9-12,14-17", SPLIT_DAY),
         ("Mon,Tue / 9-12, / 14-17,", SPLIT_DAY),
         ("Mon,Tue / off,-", ""),
         ("Mo,Di,Mi,Do,Fr / 9-12,9-12,,,", TWO_MORNINGS),
@@ -77,6 +78,9 @@ def test_usual_layouts_are_read(client, table, expected):
         ("Hours,Mon,Tue / Mon 9-12,9-12,9-12", "Several columns"),
         ("Mo,Di,Mi / 9-12,9-12,9-12", "'Di' holds hours"),
         ("Hours (PST) / Mon 9-12", "names a time zone"),
+        ("Mon,,Tue,,Notes / AM,PM,AM,PM / 9-12,14-17,9-12,14-17", "Column 4, after 'Mon', has times but no header"),
+        ("Mon,,Tue,,Notes / Start,End,Start,End / 9:00,17:00,,", "such as Mon start and Mon end"),
+        ("Day,Hours,,Notes / Mon,9-12,14-17", "Column 5, after 'Hours', has times but no header"),
         ("Mon UTC,Tue UTC / 9-12,9-12", "'Mon UTC' holds hours"),
         ("Pon,Wt / 9-12,9-12", "'Pon' holds hours"),
         ("Day,From,To,Lunch / Mon,9,17,12-13", "'Lunch' holds hours"),
@@ -173,6 +177,13 @@ def test_other_times_in_the_first_column_mark_no_form(client, header, second_tim
     import_lines(f"{header},Name,Email,Hours", "1/7/2030 9:00,IDA,Mon 9-12", f"1/7/2030 {second_time},IDA,Tue 9-12")
 
     assert get_week(client) == TWO_MORNINGS
+
+
+def test_chosen_day_does_not_lose_its_column_without_a_header(client):
+    table = "Mon,,Notes / AM,PM / 9-12,14-17"
+
+    assert "has times but no header" in import_table(table, options=["--availability-column", "Mon"], code=1)
+    assert get_week(client) is None
 
 
 def test_no_option_is_offered_that_would_drop_a_day():

@@ -52,7 +52,9 @@ def find_week_layout(
         layouts += _find_shift_layouts(usable, with_days)
         if len(with_days) == 1 and _holds_ranges(chosen):
             layouts.append(ShiftColumns(with_days[0], [(chosen,)]))
-        return next((layout for layout in layouts if chosen in layout.columns), WeekColumn(chosen))
+        chosen_layout = next((layout for layout in layouts if chosen in layout.columns), WeekColumn(chosen))
+        _validate_times_have_headers(chosen_layout, columns)
+        return chosen_layout
 
     layouts += _find_shift_layouts(usable, [column for column in with_days if _has_days_header(column)])
     used = [column for layout in layouts for column in layout.columns]
@@ -64,6 +66,7 @@ def find_week_layout(
         raise _build_error("Several columns may hold the weekly availability.", layouts)
     layout = layouts[0] if layouts else None
     others = [column for column in unused if WeekColumn(column) not in filled]
+    _validate_times_have_headers(layout, others)
     _validate_other_hours(layout, others)
     _validate_times_have_days(layout, others)
     if layout and any(mentions_timezone(column.header.text) for column in layout.columns):
@@ -167,6 +170,22 @@ def _pair_columns(columns: list[Column]) -> list[Times]:
     starts, ends = ([column for column in columns if _find_edge(column) == edge] for edge in _EDGE)
     pairs: list[Times] = list(zip(starts, ends, strict=False))
     return pairs + [(column,) for column in columns if not any(column in pair for pair in pairs)]
+
+
+def _validate_times_have_headers(layout: WeekLayout | None, columns: list[Column]) -> None:
+    """Reject a header that spans two columns, such as a day above "Start" and "End". Only the first would be read."""
+    if not isinstance(layout, DayColumns | ShiftColumns):
+        return
+    headers = {column.index: column.header.text for column in layout.columns}
+    for column in columns:
+        is_spanned = not column.header.text and column.index - 1 in headers
+        if is_spanned and any(values.is_time(cell) or values.has_range(cell) for cell in column.values):
+            raise _build_error(
+                f"Column {column.index + 1}, after {headers[column.index - 1]!r}, has times but no header. "
+                "Use one row of headers, with one for each column, such as Mon start and Mon end, "
+                "or Mon morning and Mon afternoon.",
+                [],
+            )
 
 
 def _validate_other_hours(layout: WeekLayout | None, others: list[Column]) -> None:
