@@ -112,6 +112,8 @@ def test_doubt_about_the_hours_stops_the_import(client, table, cause):
         ("Monday (GMT+1) / 9-12", "'Monday (GMT+1)'", MORNING),
         ("Days,Slot / Mon,9-12", "Slot", MORNING),
         ("Duty,Start,End / Mon,9:00,12:00", "Start", MORNING),
+        ("Days,Usual start,Usual finish / Monday;Tuesday,9:00:00 AM,12:00:00 PM", "'Usual start'", TWO_MORNINGS),
+        ("Days,Early start,Early end,Late start,Late end / Mon,9:00,12:00,14:00,17:00", "'Early start'", SPLIT_DAY),
     ],
 )
 def test_offered_option_chooses_the_layout_of_its_column(client, table, column, expected):

@@ -52,6 +52,8 @@ def find_week_layout(
         layouts += _find_shift_layouts(usable, with_days)
         if len(with_days) == 1 and _holds_ranges(chosen):
             layouts.append(ShiftColumns(with_days[0], [(chosen,)]))
+        if len(with_days) == 1 and (edges := _find_edge_columns(usable)):
+            layouts.append(ShiftColumns(with_days[0], _pair_columns(edges)))
         chosen_layout = next((layout for layout in layouts if chosen in layout.columns), WeekColumn(chosen))
         _validate_times_have_headers(chosen_layout, columns)
         return chosen_layout
@@ -166,6 +168,10 @@ def _find_edge(column: Column) -> str:
     return edges[0] if len(edges) == 1 and not _holds_ranges(column) else ""
 
 
+def _find_edge_columns(columns: list[Column]) -> list[Column]:
+    return [column for column in columns if _find_edge(column) and _holds_clock_times(column)]
+
+
 def _pair_columns(columns: list[Column]) -> list[Times]:
     starts, ends = ([column for column in columns if _find_edge(column) == edge] for edge in _EDGE)
     pairs: list[Times] = list(zip(starts, ends, strict=False))
@@ -214,7 +220,7 @@ def _validate_other_hours(layout: WeekLayout | None, others: list[Column]) -> No
 
 def _validate_times_have_days(layout: WeekLayout | None, others: list[Column]) -> None:
     """Reject times without days. If a column has days under an unclear header, offer to combine both."""
-    edges = [column for column in others if _find_edge(column) and _holds_clock_times(column)]
+    edges = _find_edge_columns(others)
     days = [column for column in others if _holds_days(column) and not _NEGATION.search(column.words)]
     if isinstance(layout, WeekColumn):
         with_times = layout.columns if all(map(values.starts_with_range, layout.column.values)) else []
