@@ -90,10 +90,7 @@ def _echoes_too_much(request: HttpRequest, response: HttpResponseBase) -> bool:
 
 
 def _redirect_to_login(request: HttpRequest) -> HttpResponse:
-    next_url = request.get_full_path()
-    if request.method == "POST":
-        next_url += "#kept"  # after the login, the page's script restores the form from the draft that it has saved
-    return HttpResponseRedirect(f"{LOGIN_PATH}?{urlencode({NEXT_PARAM: next_url})}")
+    return HttpResponseRedirect(f"{LOGIN_PATH}?{urlencode({NEXT_PARAM: request.get_full_path()})}")
 
 
 def render_cross_service_form(

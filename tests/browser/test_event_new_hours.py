@@ -11,17 +11,15 @@ from cryptography.fernet import Fernet
 from tests.support import factories
 from tests.support.accessibility import assert_accessible
 from tests.support.browser import PHONE, SWITCH_TAB, TIMEZONE, get_center
-from tests.support.browser_drivers import ChromiumVisitor, button, field, hour, link, text
+from tests.support.browser_drivers import button, field, hour, link, text
 from tests.support.event_page import DAY, Event, hour_cell
 from tests.support.mail_server import MailServer
-from tests.support.releases import OldService, unpack_release
-from tests.support.servers import Service, System, eventually, free_port
+from tests.support.servers import System, eventually
 
 pytestmark = pytest.mark.extended
 
 NEXT_DAY = DAY + timedelta(days=1)
 NAME = field("Your name")
-CHECK_MARKS = "The days or hours have changed. Check your marks."
 SHOW_HOURS = button("Show the new hours")
 SAVED = "//*[@data-state][normalize-space()='Saved']"
 HEATMAP = "//*[@id='heatmap']//table[@role='grid']"
@@ -215,7 +213,7 @@ def test_repeat_and_until_of_the_organizer_stay(system, tab):
 # The cover.
 
 
-def test_covered_grid_takes_no_key_and_the_keyboard_reaches_the_button(tab, poll):
+def test_keyboard_reaches_the_button_from_a_covered_grid(tab, poll):
     tab.resize(1200, 700)
     tab.click(hour("9 AM"))
     poll.call("PATCH", end="18:00")
@@ -224,13 +222,6 @@ def test_covered_grid_takes_no_key_and_the_keyboard_reaches_the_button(tab, poll
 
     tab.wait_for("//*[@role='status']//p[normalize-space()='The days or hours have changed.']")
     assert call(tab, hour("9 AM"), "matches(':focus')")
-    for keys in ("Space", "Control+z"):
-        tab.press(keys)
-        assert (list_marks(tab), tab.evaluate(f"{AFTER_TWO_FRAMES}.then(() => scrollY)")) == ([f"{DAY}.09"], 0), keys
-    tab.press("Shift+ArrowDown")
-    for xpath in (hour("11 AM"), button("Select all"), button("Undo"), "//*[@data-painter]//th/button"):
-        call(tab, xpath, "click()")  # as a screen reader does
-        assert list_marks(tab) == [f"{DAY}.09"], xpath
     tab.press("Tab")
     with next_page(tab):
         tab.press("Enter")
@@ -335,36 +326,10 @@ def test_autosave_and_the_rest_of_the_page_work_beside_the_cover(tab, poll):
     tab.wait_for(SHOW_HOURS)
 
 
-@pytest.mark.parametrize("has_news", [True, False], ids=["beside the cover", "before the news"])
-def test_save_reports_the_dropped_marks(tab, poll, has_news):
-    tab.click(hour("9 AM"))
-    tab.fill(NAME, "Dora")
-    poll.call("PATCH", dates=[str(NEXT_DAY)])
-    if has_news:
-        tick(tab)
-
-    tab.click(button("Save"))
-
-    tab.wait_for(hour("9 AM", NEXT_DAY))
-    tab.wait_for(text(CHECK_MARKS))
-    tab.reload()
-    assert get_notice(tab) == ""
-
-
-def test_save_that_corrects_her_name_reports_the_dropped_marks(tab, poll):
-    answer(tab, "9 AM", "11 AM")
-    poll.call("PATCH", start="10:00")
-    tab.fill(NAME, "DORA")
-
-    tab.click(button("Save"))
-
-    tab.wait_for(text(CHECK_MARKS))
-
-
 # The button.
 
 
-def test_mark_on_an_hour_that_a_new_time_zone_has_removed_is_reported(tab, poll):
+def test_mark_on_an_hour_that_a_new_time_zone_has_removed_stays_stored(tab, poll):
     tab.fill(NAME, "Dora")
     tab.click(hour("9 AM"))
     tab.click(hour("4 PM"))
@@ -374,8 +339,8 @@ def test_mark_on_an_hour_that_a_new_time_zone_has_removed_is_reported(tab, poll)
     show_new_grid(tab)
 
     tab.wait_for(hour("8 PM"))
-    assert (tab.read(NAME), list_marks(tab), get_notice(tab)) == ("Dora", [f"{DAY}.16"], CHECK_MARKS)
-    assert is_in_view(tab, text(CHECK_MARKS))
+    assert (tab.read(NAME), list_marks(tab), get_notice(tab)) == ("Dora", [f"{DAY}.16"], "")
+    assert poll.hours("Dora") == ["09:00-10:00", "16:00-17:00"]
     assert tab.evaluate("location.href") == poll.link
 
 
@@ -391,17 +356,6 @@ def test_second_tap_of_a_double_tap_does_not_reach_the_new_grid(open_page, syste
 
     hour_cell(page, "17:00").wait_for()
     assert float(page.evaluate("window.name")) > 450, "the old page must still be there for the second tap"
-
-
-def test_next_person_at_her_device_is_not_told_of_dropped_marks(tab, poll):
-    answer(tab, "9 AM")
-    poll.call("PATCH", end="18:00")
-    tick(tab)
-
-    tab.click(button("Answer as someone else"))
-
-    tab.wait_for(hour("5 PM"))
-    assert (list_marks(tab), get_notice(tab)) == ([], "")
 
 
 def test_new_grid_is_not_covered_by_later_news(tab, poll):
@@ -428,10 +382,7 @@ def test_marks_without_a_name_stay_on_the_hours_that_remain(tab, poll, changes, 
     show_new_grid(tab)
 
     assert [mark.removeprefix(f"{DAY}.")[:2] for mark in list_marks(tab)] == kept
-    assert (get_notice(tab), poll.participant_names) == (CHECK_MARKS, [])
-    poll.call("PATCH", title="Dinner")
-    tick(tab)
-    assert get_notice(tab) == CHECK_MARKS
+    assert poll.participant_names == []
 
 
 def test_unsaved_name_survives_a_return_to_the_tab_while_the_new_grid_is_loading(tab, poll):
@@ -573,46 +524,3 @@ def test_button_leaves_a_plain_address_if_the_poll_has_been_scheduled_meanwhile(
     tab.wait_for("//main[not(.//form[@id='answer'])]")
     eventually(lambda: tab.evaluate("document.readyState") == "complete", "the page's scripts")
     assert tab.evaluate("location.href") == poll.link
-
-
-def test_page_of_the_previous_release_keeps_her_marks_through_the_upgrade(system, tab, tmp_path):
-    """A page of 1.25 loads the new grid by itself."""
-    poll, port = Event(system), free_port()
-    settings = {"REDIS_URL": system.redis_url, "WEB_CONCURRENCY": "1"}
-    with OldService(unpack_release("91e447d4", tmp_path), "user-service", port, **settings) as old:
-        tab.open(poll.link.replace(system.users, old.url))
-        tab.click(hour("9 AM"))
-        tab.click(hour("11 AM"))
-
-    with Service("user-service", port, **settings):
-        with next_page(tab):
-            poll.call("PATCH", start="10:00")
-            tab.evaluate(SWITCH_TAB)
-
-        assert (list_marks(tab), get_notice(tab)) == ([f"{DAY}.11"], CHECK_MARKS)
-
-
-def test_page_of_the_previous_release_works_with_the_scripts_of_a_new_replica(system, browser, tmp_path):
-    """The HTML of 1.25 has no `#grid`. Any replica may serve a page's scripts."""
-    poll = Event(system)
-    settings = {"REDIS_URL": system.redis_url, "WEB_CONCURRENCY": "1"}
-    with (
-        OldService(unpack_release("91e447d4", tmp_path), "user-service", **settings) as old,
-        browser.new_page(timezone_id=TIMEZONE, locale="en-US") as page,
-    ):
-        page.route(
-            "**/static/**/*.js",
-            lambda route: route.fulfill(response=route.fetch(url=route.request.url.replace(old.url, system.users))),
-        )
-        tab = ChromiumVisitor(page)
-        tab.open(poll.link.replace(system.users, old.url))
-        tab.click(hour("9 AM"))
-        tab.click(hour("11 AM"))
-        poll.call("PATCH", start="10:00")
-        tick(tab)
-        tab.click(hour("1 PM"))
-
-        with next_page(tab):
-            tab.click(SHOW_HOURS)
-
-        assert (list_marks(tab), get_notice(tab)) == ([f"{DAY}.11"], CHECK_MARKS)

@@ -136,7 +136,7 @@ def test_different_name_never_overwrites_the_saved_participant(
     save(page)
     assert event.participant_names == ["Ann", "Carl"]
     assert event.hours("Ann") == ["10:00-11:00"]
-    assert event.hours("Carl") == ["15:00-16:00"]
+    assert event.hours("Carl") == (["12:00-13:00"] if has_scripts else []) + ["15:00-16:00"]
 
 
 def test_organizer_does_not_replace_a_guest_of_the_same_name(open_page: OpenPage, event: Event) -> None:

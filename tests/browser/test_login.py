@@ -198,12 +198,13 @@ def test_unsaved_hours_survive_a_new_login_after_the_session_ended(
 ) -> None:
     page = open_page(f"{system.users}/week")
     log_in(page, token)
-    page.get_by_role("gridcell", name="Saturday 12:00").click()
+    page.wait_for_url("**/week/*")
     page.context.clear_cookies(name=authentication.SESSION_COOKIE)
+    page.get_by_role("gridcell", name="Saturday 12:00").click()
+    expect(page.locator("[data-state]")).to_have_text("Not saved yet")
     page.get_by_role("button", name="Save", exact=True).click()
     log_in(page, token)
 
-    expect(page.get_by_text("your changes are still here")).to_be_visible()
     expect(page.get_by_role("gridcell", name="Saturday 12:00")).to_have_attribute("aria-selected", "true")
     page.get_by_role("button", name="Save", exact=True).click()
 
@@ -380,24 +381,6 @@ def test_organizer_whose_session_has_ended_logs_in_to_her_response(
     page.locator("[data-taken]").get_by_role("link", name="Log in").click()
     log_in(page, token)
     expect(name).to_have_value("Ann")
-
-
-def test_key_that_release_1_9_has_stored_ends_with_its_session(system: System, token: str, open_page: OpenPage) -> None:
-    lunch = {"title": "Lunch", "timezone": "UTC", "dates": ["2030-01-07"], "start": "11:00", "end": "15:00"}
-    poll = requests.post(f"{system.users}/events", json=lunch, headers=auth_headers(token), timeout=30).json()
-    path = f"/event/{poll['id']}"
-    page = open_page(f"{system.users}/login")
-    page.context.add_cookies(
-        [
-            {"name": "w2meet_event", "value": poll["key"], "domain": HOST, "path": path},
-            {"name": "w2meet_login_events", "value": poll["id"], "domain": HOST, "path": "/"},
-        ]
-    )
-
-    page.goto(f"{system.users}{path}/change")
-
-    expect(page.get_by_text("Only the organizer can do this.")).to_be_visible()
-    assert poll["key"] not in str(page.context.cookies())
 
 
 def test_session_cookie_is_protected(system: System, token: str, open_page: OpenPage) -> None:

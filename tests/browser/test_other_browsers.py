@@ -117,9 +117,9 @@ def test_different_name_needs_confirmation(open_visitor: OpenBrowser, system: Sy
     ann.click(button("No, I’m someone else"))
 
     ann.wait_for(button("I’m Ann"))
-    ann.wait_for("//*[@data-state][normalize-space()='Not saved yet']")
+    ann.wait_for("//*[@data-state][normalize-space()='Saved']")
     assert ann.read(field("Your name")) == "Carl"
-    assert event.participant_names == ["Ann"]
+    assert event.hours("Carl") == ["09:00-10:00"]
     assert event.hours("Ann") == ["10:00-13:00"]
 
 
@@ -219,7 +219,6 @@ def test_week_on_a_shared_tablet_keeps_the_hours_of_its_user(
     carl.click(sunday)
     carl.click(button("Save"))
     carl.wait_for(text("Your week is saved."))
-    carl.wait_for("//*[@data-away][@hidden]/parent::form")
 
 
 def test_meeting_is_booked_and_an_attendee_declines(

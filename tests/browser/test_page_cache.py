@@ -6,7 +6,7 @@ from urllib.parse import urlencode
 import pytest
 import requests
 
-from tests.support import commands, webkit
+from tests.support import webkit
 from tests.support.browser import TIMEZONE
 from tests.support.browser_drivers import (
     CachingChromiumVisitor,
@@ -19,7 +19,7 @@ from tests.support.browser_drivers import (
     week_cell,
 )
 from tests.support.event_page import DAY, Event
-from tests.support.servers import Service, eventually
+from tests.support.servers import eventually
 
 MONDAY = DAY + timedelta(days=-DAY.weekday() % 7)
 TUESDAY, WEDNESDAY = (MONDAY + timedelta(days=number) for number in (1, 2))
@@ -119,16 +119,15 @@ def test_poll_gets_a_removed_date_again(visitor, system, is_scheduled):
 
 
 @extended
-def test_grid_that_is_outdated_after_back_is_covered_and_keeps_its_marks(visitor, system):
+def test_grid_that_is_outdated_after_back_is_loaded_again_and_keeps_its_marks(visitor, system):
     event = Event(system)
     visitor.open(event.link)
     visitor.fill(field("Your name"), "Dora")
     visitor.click("//td[contains(@aria-label, ' 09:00')]")
     visitor.wait_for("//*[@data-state][normalize-space()='Saved']")
     event.call("PATCH", end="18:00")
-    leave_and_go_back(visitor, "//header//a")
 
-    visitor.click(button("Show the new hours"))
+    leave_and_go_back(visitor, "//header//a")
 
     visitor.wait_for("//td[contains(@aria-label, ' 17:00')]")
     marks = visitor.evaluate("[...document.querySelectorAll('[name=free]:checked')].map(({ value }) => value)")
@@ -178,27 +177,6 @@ def test_series_gets_another_last_date_after_a_confirmation(visitor, system, bob
 
     stored = fetch_shown_event(visitor, system)
     assert (stored["series"]["until"], stored["place"]) == (corrected, "Room 2")
-
-
-@extended
-def test_user_returns_to_the_default_sharing_rule(visitor, system, bob):
-    token = commands.run("user_service", "create_token", bob, REDIS_URL=system.redis_url).out.strip()
-    with Service("user-service", REDIS_URL=system.redis_url, ACCESS="token", SHARING="nobody") as users:
-        visitor.open(f"{users.url}/week/{bob}")
-        visitor.fill(field("Token"), token)
-        visitor.click(button("Log in"))
-        visitor.click("//summary[contains(., 'Who can see')]")
-        visitor.click("//input[@value='everyone']")
-        visitor.click(week_cell("Friday 10:00"))
-        leave_and_go_back(visitor, link("Exceptions"))
-        visitor.wait_for("//*[@data-away]")
-
-        visitor.click("//input[@value='nobody']")
-        status = visitor.evaluate("document.querySelector('[data-state]').textContent")
-        visitor.click(button("Save"))
-
-        visitor.wait_for(text("Your week is saved."))
-    assert (fetch(system, f"/users/{bob}/sharing")["rule"], status) == ("nobody", "Not saved yet")
 
 
 @extended

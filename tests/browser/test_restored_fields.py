@@ -327,7 +327,7 @@ def test_discarded_name_does_not_return_to_a_week_that_has_changed(visitor, syst
     visitor.open(week_url)
     visitor.click("//details[@class='who']/summary")
     visitor.fill(field("Name"), "Carl")
-    visitor.click(link("Not Ann?"))
+    visitor.confirm(link("Not Ann?"))
     requests.patch(system.users + ann, json={"name": "Anna"}, timeout=30).raise_for_status()
     with visitor.use_tab(week_url):  # replaces the cached page
         visitor.wait_for(link("Not Anna?"))

@@ -13,8 +13,6 @@ from tests.support.servers import Service, System, eventually
 
 NINE_TO_TWELVE = {"day": "monday", "start": "09:00", "end": "12:00"}
 SUNDAY_AT_TEN = {"day": "sunday", "start": "10:00", "end": "11:00"}
-NOT_SAVED = "Not saved yet"
-AWAY = "Saved while you were away."
 
 
 @pytest.fixture
@@ -61,7 +59,6 @@ def test_hours_painted_with_the_mouse_are_saved(week: str, open_page: OpenPage, 
     drag(page, "Wednesday 08:00", "Thursday 09:00", "Friday 10:00")
     drag(page, "Monday 09:00", "Monday 11:00", "Monday 10:00")
     hour(page, "Sunday 21:00").click()
-    expect(page.locator("[data-state]")).to_have_text(NOT_SAVED)
     save(page)
 
     assert fetch_intervals() == [
@@ -269,30 +266,25 @@ def test_leaving_warns_only_about_an_unsaved_name(week: str, open_page: OpenPage
     assert prompts == []
 
     page.goto(week)
-    expect(page.get_by_text(AWAY)).to_be_visible()
     page.get_by_text("Edit", exact=True).click()
     page.get_by_label("Name").fill("Carl")
     with page.expect_event("dialog"):
         page.get_by_role("link", name="W2Meet").click(no_wait_after=True)
-    assert prompts == ["beforeunload"]
+    assert prompts == ["confirm"]
 
 
 @pytest.mark.extended
 def test_hiding_the_page_saves_painted_hours(week: str, open_page: OpenPage, fetch_intervals: Any) -> None:
     """Phones do not warn before leaving a page."""
     page = open_page(week, **PHONE)
+    page.clock.install()
+    page.clock.pause_at("2100-01-01")
     hour(page, "Sunday 10:00").tap()
-    expect(page.locator("[data-state]")).to_have_text(NOT_SAVED)
 
     hide(page)
-    expect(page.locator("[data-state]")).to_have_text("")
+
+    expect(page.locator("[data-state]")).to_have_text("Saved")
     assert fetch_intervals() == [NINE_TO_TWELVE, SUNDAY_AT_TEN]
-    hour(page, "Sunday 10:00").tap()
-    expect(page.locator("[data-state]")).to_have_text(NOT_SAVED)
-    hide(page)
-    expect(page.locator("[data-state]")).to_have_text("")
-
-    assert fetch_intervals() == [NINE_TO_TWELVE]
 
 
 @pytest.mark.extended
@@ -306,23 +298,19 @@ def test_hours_painted_offline_are_restored_on_the_next_visit(
         page.goto(week)
         hour(page, "Sunday 10:00").tap()
         server.stop()
-        page.get_by_role("link", name="W2Meet").tap()
+        page.evaluate("location.assign('/start')")
         expect(page).to_have_url(re.compile("chrome-error"))
         server.start().wait_until_ready()
         page.goto(f"{server.url}/week/{bob}")
         expect(page.locator("[data-state]")).to_have_text("")
         page.goto(week)
 
-        expect(page.get_by_text("Your changes are still here, but not saved yet.")).to_be_visible()
-        expect(page.locator("[data-state]")).to_have_text(NOT_SAVED)
         expect(hour(page, "Sunday 10:00")).to_have_attribute("aria-selected", "true")
-        assert fetch_intervals() == [NINE_TO_TWELVE]
         save(page)
         assert fetch_intervals() == [NINE_TO_TWELVE, SUNDAY_AT_TEN]
         for url in (f"{server.url}/start", week):
             page.goto(url)
         expect(page.locator("[data-state]")).to_have_text("")
-        expect(page.locator("#kept")).to_be_hidden()
         page.close()
 
 
@@ -338,24 +326,18 @@ def test_autosave_can_be_undone(week: str, open_page: OpenPage, fetch_intervals:
     """On a shared tablet, Carl marks his hours in Ann's week, and opens another app."""
     page = open_page(week, **PHONE)
     page.get_by_role("button", name="Clear").tap()
-    for name in ("Sunday 10:00", "Sunday 11:00"):
-        hour(page, name).tap()
-        hide(page)
-        expect(page.locator("[data-state]")).to_have_text("")
-        hide(page, "false")
-        expect(page.get_by_text(AWAY)).to_be_in_viewport()
-    assert fetch_intervals() == [weekly_interval("sunday", "10:00", "12:00")]
+    hour(page, "Sunday 10:00").tap()
+    hide(page)
+    expect(page.locator("[data-state]")).to_have_text("Saved")
+    assert fetch_intervals() == [SUNDAY_AT_TEN]
+    hide(page, "false")
     if is_reloaded:  # by a tablet that needed the memory
-        hour(page, "Sunday 12:00").tap()
-        hide(page)
-        expect(page.locator("[data-state]")).to_have_text("")
         page.reload()
-    assert_accessible(page)
 
-    page.locator("[data-away]").get_by_role("button", name="Undo").tap()
+    for _ in range(1 if is_reloaded else 2):
+        page.get_by_role("button", name="Undo").tap()
 
-    expect(page.get_by_text(AWAY)).to_be_hidden()
-    expect(page.locator("[data-state]")).to_have_text("")
+    expect(page.locator("[data-state]")).to_have_text("Saved")
     assert fetch_intervals() == [NINE_TO_TWELVE]
     expect(selected(page)).to_have_count(3)
 
@@ -368,15 +350,13 @@ def test_renaming_needs_confirmation(
     page.get_by_text("Edit", exact=True).tap()
     page.get_by_label("Name").fill("Carl")
     hour(page, "Sunday 10:00").tap()
-    with page.expect_response(lambda response: response.request.method == "POST") as stored:
-        hide(page)
-    assert stored.value.status == 409
+    hide(page)
     hide(page, "false")
     page.get_by_label("Name").press("Enter")
 
     expect(page.get_by_text("Is Ann now called Carl?")).to_be_in_viewport()
     assert_accessible(page)
-    page.once("dialog", lambda dialog: dialog.accept())  # the marked hour is not saved
+    page.once("dialog", lambda dialog: dialog.accept())  # undoes the marked hour
     page.get_by_role("link", name="No, I\N{RIGHT SINGLE QUOTATION MARK}m someone else").tap()
     expect(page.get_by_role("heading", name="New here?")).to_be_visible()
     assert fetch_intervals() == [NINE_TO_TWELVE]
@@ -384,15 +364,11 @@ def test_renaming_needs_confirmation(
 
 
 @pytest.mark.extended
-def test_switching_users_discards_marked_hours_only_after_confirmation(
-    week: str, open_page: OpenPage, fetch_intervals: Any
-) -> None:
+def test_switching_users_offers_to_undo_the_marked_hours(week: str, open_page: OpenPage, fetch_intervals: Any) -> None:
     page = open_page(week, **PHONE)
     leave = page.get_by_role("link", name="Not Ann?")
     hour(page, "Sunday 10:00").tap()
-    page.once("dialog", lambda dialog: dialog.dismiss())
-    leave.tap()
-    expect(hour(page, "Sunday 10:00")).to_have_attribute("aria-selected", "true")
+    expect(page.locator("[data-state]")).to_have_text("Saved")
 
     page.once("dialog", lambda dialog: dialog.accept())
     leave.tap()
@@ -400,26 +376,24 @@ def test_switching_users_discards_marked_hours_only_after_confirmation(
     page.goto(week)
 
     expect(selected(page)).to_have_count(3)
-    expect(page.locator("#kept")).to_be_hidden()
     assert fetch_intervals() == [NINE_TO_TWELVE]
     leave.tap()  # nothing is marked, so there is no prompt
     expect(page.get_by_role("heading", name="New here?")).to_be_visible()
 
 
 @pytest.mark.extended
-def test_concurrent_change_shows_both_weeks(
+def test_concurrent_change_of_a_setting_shows_both_weeks(
     system: System, ann: str, week: str, open_page: OpenPage, fetch_intervals: Any
 ) -> None:
     page = open_page(week, **PHONE)
-    concurrent_change = {"intervals": [SUNDAY_AT_TEN]}
-    assert requests.put(f"{system.users}{ann}/availability", json=concurrent_change, timeout=30).status_code == 200
+    requests.patch(system.users + ann, json={"timezone": "Asia/Tokyo"}, timeout=30).raise_for_status()
     hour(page, "Sunday 09:00").tap()
     page.get_by_role("button", name="Save", exact=True).tap()
 
     expect(page.get_by_role("alert")).to_contain_text("Nothing was saved yet")
-    expect(page.get_by_role("row", name="Sunday ≠")).to_contain_text("10:00 to 11:00")
+    expect(page.get_by_role("row", name="Sunday ≠")).to_contain_text("09:00 to 10:00")
     assert_accessible(page)
-    assert fetch_intervals() == [SUNDAY_AT_TEN]
+    assert fetch_intervals() == [NINE_TO_TWELVE]
     page.get_by_role("button", name="Keep mine").click()
 
     expect(page.locator("#saved")).to_be_visible()

@@ -6,7 +6,6 @@ import requests
 from tests.support import commands, firefox
 from tests.support.browser import SWITCH_TAB, TIMEZONE
 from tests.support.browser_drivers import (
-    CachingChromiumVisitor,
     ChromiumVisitor,
     SeleniumVisitor,
     button,
@@ -20,8 +19,6 @@ pytestmark = pytest.mark.extended
 
 HIDE_TAB = f"(Object.defineProperty(document, 'hidden', {{ value: true, configurable: true }}), {SWITCH_TAB})"
 SHOWN_RULE = "document.querySelector('[name=rule]:checked').value"
-SUMMARIES = "[...document.querySelectorAll('.who summary b')].map((line) => line.textContent)"
-UNDO = "//*[@data-away]//button"
 
 
 @pytest.fixture(scope="module")
@@ -35,8 +32,6 @@ def visitor(request, browser):
     if request.param == "firefox":
         with firefox.open_browser(TIMEZONE) as remote:
             yield SeleniumVisitor(remote)
-    elif request.param == "caching chromium":
-        yield CachingChromiumVisitor(request.getfixturevalue("caching_page"))
     else:
         with browser.new_page(timezone_id=TIMEZONE, locale="en-US") as page:
             page.on("dialog", lambda dialog: dialog.accept())
@@ -72,33 +67,30 @@ def keep_mine(tab):
     tab.wait_for(text("Your week is saved."))
 
 
-@pytest.mark.parametrize("is_draft", [False, True])
-@pytest.mark.parametrize(("clicked_rules", "kept_rule"), [([], "nobody"), (["list", "everyone"], "everyone")])
-def test_keep_mine_stores_the_rule_only_if_he_has_touched_it(tab, sharing, clicked_rules, kept_rule, is_draft):
+@pytest.mark.parametrize(("clicked_rules", "kept_rule"), [([], "nobody"), (["list"], "list")])
+def test_keep_mine_stores_the_rule_only_if_he_has_changed_it(tab, sharing, clicked_rules, kept_rule):
     sharing("nobody")
     for rule in clicked_rules:
         tab.click(f"//input[@value='{rule}'][@type='radio']")
-    if is_draft:  # the autosave is rejected, and the next page restores his changes
-        tab.reload()
-        tab.wait_for("//*[@id='kept']")
+        tab.fill(field("These people"), "cyd@example.org")
 
     keep_mine(tab)
 
     assert (sharing(), tab.evaluate(SHOWN_RULE)) == (kept_rule, kept_rule)
-    assert tab.evaluate("document.getElementById('kept').hidden")
+    assert tab.evaluate("document.querySelector('[data-state]').textContent") == ""
 
 
-def test_rule_is_untouched_again_after_its_autosave(tab, sharing):
-    tab.click("//input[@value='list']")
-    tab.fill(field("These people"), "Ann <ANN@example.org>,\ncyd@example.org")
-    tab.evaluate(HIDE_TAB)
-    tab.wait_for(UNDO)
-    sharing("nobody")
+def test_rule_is_not_saved_with_the_hours_and_survives_a_reload(tab, sharing, system, bob):
+    tab.click("//input[@value='nobody']")
     tab.click(week_cell("Friday 11:00"))
+    tab.evaluate(HIDE_TAB)
+    eventually(lambda: "12:00" in requests.get(f"{system.users}/users/{bob}/availability", timeout=30).text, "the hour")
 
-    keep_mine(tab)
+    tab.reload()
 
-    assert sharing() == "nobody"
+    tab.wait_for("//*[@data-state][.='Not saved yet']")
+    tab.wait_for("//input[@value='nobody']")
+    assert (sharing(), tab.evaluate(SHOWN_RULE)) == ("everyone", "nobody")
 
 
 def test_discard_mine_shows_the_stored_rule(tab, sharing):
@@ -108,67 +100,6 @@ def test_discard_mine_shows_the_stored_rule(tab, sharing):
     tab.click(button("Discard mine"))
 
     assert tab.evaluate(SHOWN_RULE) == "nobody"
-
-
-def test_undo_restores_the_rule_from_before_an_autosave(tab, sharing):
-    tab.click("//input[@value='nobody']")
-    tab.evaluate(HIDE_TAB)
-    tab.wait_for(UNDO)
-    assert sharing() == "nobody"
-
-    tab.click(UNDO)
-
-    eventually(lambda: sharing() == "everyone", "the former rule")
-
-
-def test_summaries_name_what_is_chosen_after_an_autosave_and_its_undo(tab, sharing):
-    tab.click("//input[@value='nobody']")
-    tab.click("//summary[contains(., 'Name and time zone')]")
-    tab.fill(field("Name"), "<i>Rob")
-    tab.fill(field("Search for a city"), "Tokyo")
-    tab.evaluate(HIDE_TAB)
-    tab.wait_for(UNDO)
-    assert tab.evaluate(SUMMARIES) == ["<i>Rob · Asia/Tokyo", "Nobody"]
-
-    tab.click(UNDO)
-
-    assert tab.evaluate(SUMMARIES) == [f"Bob · {TIMEZONE}", "Everyone who has logged in"]
-    eventually(lambda: sharing() == "everyone", "the former rule")
-
-
-def test_summary_names_the_rule_of_a_restored_draft(tab, sharing):
-    sharing("nobody")
-
-    tab.reload()
-
-    tab.wait_for("//*[@id='kept']")
-    assert tab.evaluate(SUMMARIES)[1] == "Everyone who has logged in"
-
-
-@pytest.mark.parametrize("visitor", ["caching chromium", "firefox"], indirect=True)
-def test_summary_names_the_autosaved_rule_after_back(tab, sharing):
-    tab.click("//input[@value='nobody']")
-    tab.click("//a[@href='/start']")
-    eventually(lambda: sharing() == "nobody", "the autosave")
-
-    tab.back()
-
-    assert tab.evaluate(SUMMARIES)[1] == "Nobody"
-
-
-@pytest.mark.parametrize("visitor", ["chromium"], indirect=True)
-def test_keep_mine_without_a_network_keeps_the_draft(tab, sharing, users, bob):
-    sharing("nobody")
-    tab.click(button("Save"))
-    tab.page.context.set_offline(True)
-    tab.click(button("Keep mine"))
-    tab.page.context.set_offline(False)
-
-    tab.open(f"{users.url}/week/{bob}")
-
-    tab.wait_for("//*[@id='kept']")
-    keep_mine(tab)
-    assert tab.evaluate("document.querySelector('[value=\"4.10\"]').checked")
 
 
 def test_week_is_not_called_saved_beside_an_unsaved_rule(tab):

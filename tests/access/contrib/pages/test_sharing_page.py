@@ -151,17 +151,6 @@ def test_keep_mine_lists_nobody_again_whom_she_has_removed(ann, visitor, api_req
     assert fetch_sharing(visitor)["people"] == [BOB]
 
 
-def test_keep_mine_leaves_the_untouched_default_in_a_form_of_1_20(ann, visitor, api_request):
-    form = get_form_data(visitor.get(WEEK))
-    form.pop("shown_sharing", None)
-    api_request("PUT", f"/users/{ANN}/sharing", ann, {"rule": "nobody"})
-
-    stale = visitor.post(WEEK, form | {"hours": "6.8"}, headers={"Origin": OWN_ORIGIN})
-
-    assert visitor.post(WEEK, get_form_data(stale), headers={"Origin": OWN_ORIGIN}).status_code == 302
-    assert fetch_sharing(visitor)["rule"] == "nobody"
-
-
 def test_keep_mine_that_redis_rejects_names_no_rule(ann, visitor, api_request):
     form = get_form_data(visitor.get(WEEK))
     api_request("PATCH", f"/users/{ANN}", ann, {"name": "Anna"})

@@ -83,7 +83,7 @@ def test_too_many_requests_return_a_page_with_the_time_to_wait(ann: str, setting
     assert "Expected available" not in page.content.decode()
 
 
-def test_saved_week_has_a_new_version_and_an_ended_session_none(ann: str) -> None:
+def test_script_can_tell_a_saved_week_from_an_ended_session(ann: str) -> None:
     """A page that autosaves in the background uses the ETag to detect whether saving succeeded."""
     browser = log_in(ann)
     path, headers = f"/week/{ANN}", {"Prefer": "return=minimal", "Sec-Fetch-Site": "same-origin"}
@@ -94,8 +94,8 @@ def test_saved_week_has_a_new_version_and_an_ended_session_none(ann: str) -> Non
     rejected = browser.post(path, form, headers=headers)
 
     assert (saved.status_code, rejected.status_code) == (204, 204)
-    assert saved["ETag"] not in ("", form["version"][0])
-    assert "ETag" not in rejected
+    assert saved["Location"] == f"{path}#saved"
+    assert rejected["Location"].startswith("/login?")
 
 
 def test_calendars_page_says_that_the_feed_has_no_polls(ann: str) -> None:

@@ -187,10 +187,11 @@ def test_error_keeps_the_painted_hours(
 
 @pytest.fixture
 def stale(visitor: Client, client: APIClient, ann: dict[str, Any]) -> Any:
-    """Save Wednesday at 14 after somebody else has saved Sunday at 10."""
+    """Save Wednesday at 14 after somebody else has saved Sunday at 10 and another time zone."""
     form = read_form(visitor.get(ANN))
     sunday = {"intervals": [{"day": "sunday", "start": "10:00", "end": "11:00"}]}
     client.put("/users/ann@example.org/availability", sunday, format="json")
+    client.patch("/users/ann@example.org", {"timezone": "Asia/Tokyo"}, format="json")
     return visitor.post(ANN, form | {"hours": ["2.14"], "name": "Anna"})
 
 
@@ -198,7 +199,7 @@ def stale(visitor: Client, client: APIClient, ann: dict[str, Any]) -> Any:
 def test_stale_save_changes_nothing_and_shows_both_weeks(stale: Any, client: APIClient) -> None:
     assert stale.status_code == HTTPStatus.PRECONDITION_FAILED
     rows = re.findall(r"<th scope=\"row\">(.*?)</th><td>(.*?)</td><td>(.*?)</td>", stale.content.decode())
-    assert rows[:2] == [("Name ≠", "Ann", "Anna"), ("Time zone", "Europe/Berlin", "Europe/Berlin")]
+    assert rows[:2] == [("Name ≠", "Ann", "Anna"), ("Time zone ≠", "Asia/Tokyo", "Europe/Berlin")]
     assert rows[-7:] == [
         ("Monday", "not free", "not free"),
         ("Tuesday", "not free", "not free"),
@@ -206,7 +207,7 @@ def test_stale_save_changes_nothing_and_shows_both_weeks(stale: Any, client: API
         ("Thursday", "not free", "not free"),
         ("Friday", "not free", "not free"),
         ("Saturday", "not free", "not free"),
-        ("Sunday ≠", "10:00 to 11:00", "not free"),
+        ("Sunday", "10:00 to 11:00", "10:00 to 11:00"),
     ]
     assert fetch_intervals(client) == [{"day": "sunday", "start": "10:00", "end": "11:00"}]
 
@@ -215,7 +216,10 @@ def test_after_a_conflict_my_week_can_be_kept(stale: Any, visitor: Client, clien
     assert visitor.post(ANN, read_form(stale))["Location"] == f"{ANN}#saved"
 
     assert client.get("/users/ann@example.org").json()["name"] == "Anna"
-    assert fetch_intervals(client) == [{"day": "wednesday", "start": "14:00", "end": "15:00"}]
+    assert fetch_intervals(client) == [
+        {"day": "wednesday", "start": "14:00", "end": "15:00"},
+        {"day": "sunday", "start": "10:00", "end": "11:00"},
+    ]
 
 
 def test_after_a_conflict_my_week_can_be_discarded(stale: Any, visitor: Client) -> None:
@@ -225,9 +229,20 @@ def test_after_a_conflict_my_week_can_be_discarded(stale: Any, visitor: Client) 
 
 
 def test_second_concurrent_change_is_a_conflict_again(stale: Any, visitor: Client, client: APIClient) -> None:
-    client.put("/users/ann@example.org/availability", {"intervals": []}, format="json")
+    client.patch("/users/ann@example.org", {"name": "Annie"}, format="json")
 
     assert visitor.post(ANN, read_form(stale)).status_code == HTTPStatus.PRECONDITION_FAILED
+
+
+@pytest.mark.parametrize(("fields", "name"), [({}, "Anna"), ({"by_itself": "1"}, "Ann")], ids=["Save", "autosave"])
+def test_hours_of_two_tabs_are_merged(visitor: Client, client: APIClient, ann: Any, fields: Any, name: str) -> None:
+    form = read_form(visitor.get(ANN))
+    save(visitor, hours=["0.9", "6.10"])
+
+    visitor.post(ANN, form | fields | {"hours": ["0.10", "0.11", "2.14"], "name": "Anna", "sure": "renamed"})
+
+    assert read_form(visitor.get(ANN))["hours"] == ["6.10", "2.14"]
+    assert client.get("/users/ann@example.org").json()["name"] == name
 
 
 def test_same_week_sent_twice_is_saved(visitor: Client, ann: dict[str, Any]) -> None:

@@ -1,6 +1,8 @@
 """The forms that create a user and edit their weekly availability."""
 
+import hashlib
 import re
+from collections.abc import Iterable
 from dataclasses import dataclass, replace
 from typing import Any, Self
 
@@ -8,7 +10,7 @@ from django import forms
 from django.conf import settings
 from django.utils.translation import gettext, gettext_lazy
 
-from common.api.exceptions import PreconditionFailed
+from common.api.exceptions import Conflict, PreconditionFailed
 from common.contrib.pages.cells import format_cell, parse_cell
 from common.contrib.pages.fields import MultiEmailField
 from common.contrib.pages.forms import ConfirmationRequired, SerializerForm
@@ -16,7 +18,7 @@ from common.contrib.pages.widgets import TimeZoneSelect
 from common.domain import timezones, week
 from common.web.formatting import format_weekday
 from user_service.contrib.pages.serializers import EmailSerializer
-from user_service.etags import user_etag
+from user_service.etags import sharing_etag
 from user_service.exceptions import EmailTaken
 from user_service.models import Sharing, SharingRule, User, apply_changes
 from user_service.serializers.users import PROFILE_FIELDS, SharingSerializer, UserCreateSerializer, UserUpdateSerializer
@@ -111,7 +113,33 @@ class EditConflict:
     submitted: User
 
 
-class WeekForm(SerializerForm):
+class WeekHoursForm(SerializerForm):
+    """The grid of a week, as an autosave sends it. Only the differences between `shown` and `hours` are saved."""
+
+    hours = WeekHoursField(choices=_HOUR_CHOICES, required=False)
+    shown = forms.CharField(widget=forms.HiddenInput, required=False)  # the initially selected cells
+    version = forms.CharField(widget=forms.HiddenInput, required=False)  # see `compute_settings_version`
+
+    def clean_shown(self) -> list[str]:
+        cells: list[str] = self.fields["hours"].clean(self.cleaned_data["shown"].split())
+        return cells
+
+    def get_changes(self, stored: User) -> dict[str, Any]:
+        """Return the fields to update. Raises Conflict if a setting has changed, such as the time zone."""
+        if self.cleaned_data["version"] != compute_settings_version(stored):
+            raise Conflict(gettext("This week’s settings were changed elsewhere. Press Save to compare."))
+        return self._get_week_changes(stored)
+
+    def _get_week_changes(self, stored: User) -> dict[str, Any]:
+        new_week = _parse_week(self.cleaned_data["hours"])
+        if "shown" in self.data:
+            changed = new_week ^ _parse_week(self.cleaned_data["shown"])
+            new_week = (new_week & changed) | (stored.week & ~changed)
+        # An empty grid does not give a week to a user who has none yet: an empty week would mean "never free".
+        return {"week": new_week} if stored.has_week or new_week else {}
+
+
+class WeekForm(WeekHoursForm):
     """A user's profile, weekly availability and sharing rule.
 
     A profile field that is not declared here gets a text input. With ACCESS=open there are no sharing fields.
@@ -119,8 +147,6 @@ class WeekForm(SerializerForm):
 
     name = forms.CharField(label=gettext_lazy("Name"), widget=forms.TextInput({"autocomplete": "name"}))
     timezone = forms.CharField(label=gettext_lazy("Time zone"), widget=TimeZoneSelect)
-    hours = WeekHoursField(choices=_HOUR_CHOICES, required=False)
-    version = forms.CharField(widget=forms.HiddenInput, required=False)  # the user's ETag when the form was rendered
     rule = forms.ChoiceField(
         label=gettext_lazy("Who can see when I’m free"),
         choices=SHARING_RULE_LABELS,
@@ -132,7 +158,7 @@ class WeekForm(SerializerForm):
     )
     # The user has never chosen a rule. An unchanged rule is then not stored, so the SHARING setting still applies.
     is_default = forms.BooleanField(widget=forms.HiddenInput, required=False)
-    # `rule` and `people` as of `version`. kept.js clears it when the user edits them, and sets it after an autosave.
+    # `rule` and `people` as of `version`.
     shown_sharing = forms.CharField(widget=forms.HiddenInput, required=False)
 
     conflict: EditConflict | None = None
@@ -150,18 +176,14 @@ class WeekForm(SerializerForm):
     @classmethod
     def for_user(cls, user: User) -> Self:
         """Return an unbound form with the user's current values."""
-        cells = [
-            format_cell(f"{day}.{hour}", quarters)
-            for day in range(len(week.DAYS))
-            for hour in range(week.HOURS_PER_DAY)
-            if (quarters := week.get_hour_quarters(user.week, day, hour))
-        ]
+        cells = format_week_cells(user)
         sharing = get_displayed_sharing(user)
         form = cls(
             initial={
                 **{name: getattr(user, name) for name in PROFILE_FIELDS},
                 "hours": cells,
-                "version": user_etag(user),
+                "shown": " ".join(cells),
+                "version": compute_settings_version(user),
                 "rule": sharing.rule,
                 "people": "\n".join(sharing.emails),
                 "is_default": user.sharing is None,
@@ -188,22 +210,19 @@ class WeekForm(SerializerForm):
         """Return the fields to update.
 
         Raises:
-            PreconditionFailed: The user was changed to other values after the form was rendered. Sets `conflict`.
+            PreconditionFailed: The settings were changed after the form was rendered. Sets `conflict`.
             ConfirmationRequired: The name has changed. Without logins, somebody else may be using the device.
         """
         changes = self._get_profile_data()
         sharing = self.cleaned_data.get("sharing")
-        has_no_rule = self.cleaned_data.get("is_default") and stored.sharing is None  # an autosave may have stored one
+        has_no_rule = self.cleaned_data.get("is_default") and stored.sharing is None
         keeps_default_rule = has_no_rule and sharing == Sharing(settings.SHARING, ())
         if sharing is not None and not keeps_default_rule:
             changes["sharing"] = sharing
-        new_week = self._parse_week()
-        # An empty grid does not give a week to a user who has none yet: an empty week would mean "never free".
-        if stored.has_week or new_week:
-            changes["week"] = new_week
+        changes.update(self._get_week_changes(stored))
 
         submitted = apply_changes(stored, stored.updated_at, **changes)
-        if self.cleaned_data["version"] != user_etag(stored) and submitted != stored:
+        if self.cleaned_data["version"] != compute_settings_version(stored) and submitted != stored:
             if self._is_sharing_untouched() and _may_widen(stored, submitted):
                 submitted = replace(submitted, sharing=stored.sharing)
             self.conflict = EditConflict(stored, submitted)
@@ -215,20 +234,35 @@ class WeekForm(SerializerForm):
         return changes
 
     def _is_sharing_untouched(self) -> bool:
-        default = settings.SHARING if self.cleaned_data.get("is_default") else ""  # for forms up to release 1.20
-        shown: str = self.data.get("shown_sharing", default)
+        shown: str = self.data.get("shown_sharing", "")
         return shown.split() == [self.data.get("rule"), *self.data.get("people", "").split()]
 
     def _get_profile_data(self) -> dict[str, Any]:
         return {name: self.cleaned_data[name] for name in PROFILE_FIELDS if name in self.cleaned_data}
 
-    def _parse_week(self) -> int:
-        hours = []
-        for value in self.cleaned_data["hours"]:
-            name, quarters, _ = parse_cell(value)
-            day, hour = name.split(".")
-            hours.append((int(day), int(hour), quarters))
-        return week.from_hours(hours)
+
+def compute_settings_version(user: User) -> str:
+    """Return a digest of the profile and the sharing rule."""
+    values = [*(getattr(user, name) for name in PROFILE_FIELDS), sharing_etag(user)]
+    return hashlib.blake2b(repr(values).encode(), digest_size=8).hexdigest()
+
+
+def format_week_cells(user: User) -> list[str]:
+    return [
+        format_cell(f"{day}.{hour}", quarters)
+        for day in range(len(week.DAYS))
+        for hour in range(week.HOURS_PER_DAY)
+        if (quarters := week.get_hour_quarters(user.week, day, hour))
+    ]
+
+
+def _parse_week(cells: Iterable[str]) -> int:
+    hours = []
+    for value in cells:
+        name, quarters, _ = parse_cell(value)
+        day, hour = name.split(".")
+        hours.append((int(day), int(hour), quarters))
+    return week.from_hours(hours)
 
 
 def _may_widen(stored: User, submitted: User) -> bool:

@@ -10,7 +10,7 @@ from django.utils.translation import gettext
 from common.api.exceptions import PreconditionFailed
 from common.contrib.pages.cookies import delete_visitor_email, get_visitor_email, set_visitor_email
 from common.web.links import get_next_url
-from common.web.views import PageView, render_cross_service_form
+from common.web.views import PageView, render_cross_service_form, render_error_page
 from user_service import exceptions
 from user_service.access.models import Scope
 from user_service.access.permissions import get_caller
@@ -24,10 +24,12 @@ from user_service.contrib.pages.forms.week import (
     UserCreateForm,
     UserLookupForm,
     WeekForm,
+    WeekHoursForm,
+    compute_settings_version,
+    format_week_cells,
 )
 from user_service.contrib.pages.paths import week_path
 from user_service.contrib.pages.permissions import require_user_access
-from user_service.etags import user_etag
 from user_service.services.users import create_user
 from user_service.store import users as user_store
 
@@ -76,13 +78,23 @@ class WeekView(PageView):
 
     def post(self, request: HttpRequest, email: str) -> HttpResponse:
         email = require_user_access(request, email)
+        if "by_itself" in request.POST:
+            return self._autosave(email)
         form = WeekForm(request.POST)
         user = form.save(lambda: user_store.update(email, form.get_changes))
         if user is None:
             return self._render_conflict(form.conflict) if form.conflict else self._render(email, form)
         response = HttpResponseRedirect(get_next_url(request) or f"{week_path(email)}#saved")
-        response.headers["ETag"] = user_etag(user)  # for a page that saves by script and stays open
         set_visitor_email(request, response, email)
+        return response
+
+    def _autosave(self, email: str) -> HttpResponse:
+        form = WeekHoursForm(self.request.POST)
+        if form.save(lambda: user_store.update(email, form.get_changes)) is None:
+            messages = [str(message) for errors in form.errors.values() for message in errors]
+            return render_error_page(self.request, " ".join(messages), status=form.status)
+        response = HttpResponseRedirect(week_path(email))
+        set_visitor_email(self.request, response, email)
         return response
 
     def _render(self, email: str, form: WeekForm) -> HttpResponse:
@@ -104,7 +116,8 @@ class WeekView(PageView):
     def _render_conflict(self, conflict: EditConflict) -> HttpResponse:
         """Show both versions, with a form that overwrites the stored one."""
         data = self.request.POST.copy()
-        data["version"] = user_etag(conflict.stored)
+        data["version"] = compute_settings_version(conflict.stored)
+        data.setdefault("shown", " ".join(format_week_cells(conflict.stored)))
         if conflict.submitted.sharing == conflict.stored.sharing:
             data["rule"] = ""  # a form without a rule keeps the stored one
         form = WeekForm(data)

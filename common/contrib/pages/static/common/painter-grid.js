@@ -9,6 +9,8 @@ const QUARTER_BITS = [8, 4, 2, 1];
 const FULL_HOUR_MASK = 15;
 const STATE_LABELS = { [UNMARKED]: "", [FREE]: "", [MAYBE]: gettext(", if needed"), [PARTLY]: gettext(", in part") };
 
+const getCellName = (value) => value.split("/")[0];
+
 function formatOthersCount(count) {
   if (!count) return "";
   return count === "1" ? gettext(", 1 other") : interpolate(gettext(", %(count)s others"), { count });
@@ -33,15 +35,20 @@ function readCheckbox(checkbox) {
   });
 }
 
-function writeCheckbox(checkbox, states) {
+/** Returns the value of a cell with these states, or "" if it is unmarked. */
+function formatCell(cellName, states) {
   const toMask = (state) => QUARTER_BITS.reduce((mask, bit, quarter) => (states[quarter] === state ? mask | bit : mask), 0);
   const free = toMask(FREE);
   const maybe = toMask(MAYBE);
-  const [cellName] = checkbox.value.split("/");
-  checkbox.checked = free + maybe > 0;
-  if (maybe) checkbox.value = `${cellName}/${free}/${maybe}`;
-  else if (free && free !== FULL_HOUR_MASK) checkbox.value = `${cellName}/${free}`;
-  else checkbox.value = cellName;
+  if (maybe) return `${cellName}/${free}/${maybe}`;
+  if (free === FULL_HOUR_MASK) return cellName;
+  return free ? `${cellName}/${free}` : "";
+}
+
+function writeCheckbox(checkbox, states) {
+  const cellName = getCellName(checkbox.value);
+  checkbox.checked = states.some(Boolean);
+  checkbox.value = formatCell(cellName, states) || cellName;
 }
 
 class Grid {

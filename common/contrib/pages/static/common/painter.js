@@ -11,7 +11,6 @@ function initPainter(root) {
   const laterButton = form.querySelector("[data-later]");
   const grid = new Grid(table, { hourRange: root.dataset.hours?.split("-").map(Number) });
   const undoStack = [];
-  let savedStates = JSON.stringify(grid.states);
   const getBrush = () => form.querySelector("[name=painter-brush]:checked")?.value ?? FREE;
   /** Returns the brush, or UNMARKED if the rectangle is already filled with it. */
   const getToggledState = (from, to, includeHidden) => (grid.isFilled(from, to, getBrush(), includeHidden) ? UNMARKED : getBrush());
@@ -34,7 +33,6 @@ function initPainter(root) {
     if (stroke && JSON.stringify(stroke.previousStates) !== JSON.stringify(grid.states)) undoStack.push(stroke.previousStates);
     stroke = null;
     grid.writeCheckboxes();
-    root.toggleAttribute("data-changed", JSON.stringify(grid.states) !== savedStates);
     undoButton.disabled = !undoStack.length;
     if (root.querySelector("[type=checkbox]:checked")) hideEmptyGridWarnings();
     root.dispatchEvent(new Event("input", { bubbles: true }));
@@ -78,18 +76,20 @@ function initPainter(root) {
   });
   document.addEventListener("keyup", (event) => { if (event.key === "Shift" && stroke) finishStroke(); });
 
-  // Other scripts dispatch `counted` after they have updated `data-others`, and `replace` to load saved hours. Its
-  // `detail` is a function that writes them to the checkboxes. It is canceled during a stroke.
-  root.addEventListener("counted", () => grid.updateCells());
-  root.addEventListener("replace", (event) => {
-    if (stroke) return event.preventDefault();
-    event.detail();
+  root.addEventListener("counted", () => grid.updateCells()); // another script has updated `data-others`
+
+  /** Shows a Map from the name of each cell to its states. Returns false, and does nothing, during a stroke. */
+  function setCells(cells, { isUndoable = false } = {}) {
+    if (stroke) return false;
+    const previousStates = grid.states;
+    for (const checkbox of grid.checkboxes.flat().filter(Boolean)) writeCheckbox(checkbox, cells.get(getCellName(checkbox.value)));
     grid.readCheckboxes();
     grid.updateCells();
-    savedStates = JSON.stringify(grid.states);
-    undoStack.length = 0;
-    undoButton.disabled = true;
-  });
+    if (!isUndoable) undoStack.length = 0;
+    else if (String(previousStates) !== String(grid.states)) undoStack.push(previousStates);
+    undoButton.disabled = !undoStack.length;
+    return true;
+  }
 
   function render() {
     grid.render();
@@ -158,7 +158,10 @@ function initPainter(root) {
   const headers = [...table.tHead.rows[0].cells].slice(1);
   const days = headers.map(({ dataset: { date, name }, textContent }) => ({ date, name: name ?? textContent }));
   const seenInputs = headers.map((header) => [...header.querySelectorAll("[name=asked]")]);
-  for (const input of seenInputs.flat()) input.disabled = true;
+  function markAllUnseen() {
+    for (const input of seenInputs.flat()) input.disabled = true;
+  }
+  markAllUnseen();
   function markSeen(columns) {
     for (const input of [...columns].flatMap((column) => seenInputs[column])) input.disabled = false;
   }
@@ -168,6 +171,7 @@ function initPainter(root) {
   });
   for (const header of headers) {
     const clickableHeader = createHeaderCell("", "", "col");
+    Object.assign(clickableHeader.dataset, header.dataset);
     clickableHeader.firstChild.append(...header.childNodes);
     header.replaceWith(clickableHeader);
   }
@@ -183,6 +187,16 @@ function initPainter(root) {
     if (!stroke) beginStroke(grid.getPosition(cell), cell.dataset.cell === getBrush() ? getBrush() : UNMARKED);
     extendStroke(grid.getPosition(nextCell));
   };
+
+  /** Opens the grid on the page with this date if that has a mark, or else on the page with the latest mark. */
+  function openAtMark(date) {
+    const isMarked = (column) => grid.states.some((states) => states[column]);
+    const markedPages = pager.pages.filter((columns) => columns.some(isMarked));
+    const page = markedPages.find((columns) => columns.some((column) => days[column].date === date)) ?? markedPages.pop();
+    markAllUnseen();
+    pager.turnPage(Math.max(0, pager.pages.indexOf(page)) - pager.pageIndex);
+  }
+  root.painter = { setCells, openAtMark };
 
   for (const element of form.querySelectorAll("[data-scripted], [data-plain]")) element.hidden = element.matches("[data-plain]");
   if (!root.hasAttribute("data-maybe")) form.querySelector("[data-brushes]").hidden = true;

@@ -7,36 +7,62 @@
 const RETRYABLE_STATUSES = [429, 502, 503, 504];
 const TIMEOUT_MILLISECONDS = 30_000;
 
-// After a save, Back can show the form from the back/forward cache, with its old initial values. The server would take a
-// correction for "unchanged", so such a page is loaded again. A form's confirmation has the same path, and counts too.
+// sessionStorage may be blocked or full.
 
-const SAVE_KEY = `w2meet-saved ${location.pathname}`;
-const lastSaveAtLoad = getLastSave();
-let hasSavedHere = false; // for when storage is blocked
-
-function getLastSave() {
+function readStorage(key) {
   try {
-    return sessionStorage.getItem(SAVE_KEY);
+    return JSON.parse(sessionStorage.getItem(key));
   } catch {
     return null;
   }
 }
 
-function recordSave() {
-  hasSavedHere = true;
+/** Stores a value, or removes it if it is null. Returns whether that has worked. */
+function writeStorage(key, value) {
   try {
-    sessionStorage.setItem(SAVE_KEY, Date.now());
-  } catch (error) {
-    console.info(error);
+    if (value === null) sessionStorage.removeItem(key);
+    else sessionStorage.setItem(key, JSON.stringify(value));
+    return true;
+  } catch {
+    return false;
   }
 }
 
+// After a save, Back can show the form from the back/forward cache, with its old values. Such a page is loaded again.
+// A form's confirmation has the same path, and counts too.
+
+const SAVE_KEY = `w2meet-saved ${location.pathname}`;
+const lastSaveAtLoad = readStorage(SAVE_KEY);
+let hasSavedHere = false; // for when storage is blocked
+
+function recordSave() {
+  hasSavedHere = true;
+  writeStorage(SAVE_KEY, Date.now());
+}
+
+const loadAgain = () => replacePage(() => location.replace(location.pathname + location.search)); // a reload could repeat a POST
 addEventListener("pageshow", ({ persisted }) => {
-  if (!persisted || (!hasSavedHere && getLastSave() === lastSaveAtLoad)) return;
-  // The outdated form must neither warn of unsaved changes nor autosave them.
-  document.querySelector("[data-unsaved]")?.removeAttribute("data-unsaved");
-  replacePage(() => location.replace(location.pathname + location.search)); // a reload could repeat a POST
+  if (persisted && (hasSavedHere || readStorage(SAVE_KEY) !== lastSaveAtLoad)) loadAgain();
 });
+
+/** Resolves to null if the server is unreachable. A body below `maxKeepaliveBytes` is sent even if the page is closed. */
+function postForm(form, formData, maxKeepaliveBytes = 0) {
+  const body = new URLSearchParams(formData);
+  return fetch(form.action, {
+    method: "POST",
+    body,
+    headers: { Prefer: "return=minimal" },
+    keepalive: String(body).length < maxKeepaliveBytes,
+    signal: AbortSignal.timeout?.(TIMEOUT_MILLISECONDS), // missing in iOS 15
+  }).catch(() => null);
+}
+
+/** A form whose session has expired is redirected too. */
+const isSaved = (response) => response.status === 204 && !response.headers.get("Location").startsWith("/login?");
+
+async function parsePage(response) {
+  return new DOMParser().parseFromString((await response?.text().catch(() => "")) ?? "", "text/html");
+}
 
 function formatRetryHint(response) {
   if (!response) return gettext("The server can’t be reached. Check your connection, then save again.");
@@ -47,8 +73,7 @@ function formatRetryHint(response) {
 
 /** Returns the message of our own error page. A response from a proxy has none, and a network error has no response. */
 async function getSubmitErrorMessage(response) {
-  const html = (await response?.text().catch(() => "")) ?? "";
-  const message = new DOMParser().parseFromString(html, "text/html").querySelector("[role=alert]")?.textContent;
+  const message = (await parsePage(response)).querySelector("[role=alert]")?.textContent;
   const outcome = response?.status === 429 ? gettext("Not saved yet.") : gettext("This may not be saved yet.");
   return message ?? `${outcome} ${formatRetryHint(response)} ${gettext("What you entered is still here.")}`;
 }
@@ -74,17 +99,13 @@ function submitInBackground(form) {
   async function submit(submitter) {
     const formData = new FormData(form);
     if (submitter?.name) formData.append(submitter.name, submitter.value);
-    const response = await fetch(form.action, {
-      method: "POST",
-      body: new URLSearchParams(formData),
-      headers: { Prefer: "return=minimal" },
-      signal: AbortSignal.timeout(TIMEOUT_MILLISECONDS),
-    }).catch(() => null);
+    const response = await postForm(form, formData);
+    // After a 412, the next page has the input and decides about it.
+    if (response && (isSaved(response) || response.status === 412)) form.dispatchEvent(new Event("sent"));
     if (response?.status === 204) {
       form.removeAttribute("data-unsaved");
-      const url = new URL(response.headers.get("Location"), location);
-      if (url.pathname !== "/login" && !form.hasAttribute("data-creates")) recordSave();
-      followRedirect(form, url);
+      if (isSaved(response) && !form.hasAttribute("data-creates")) recordSave();
+      followRedirect(form, new URL(response.headers.get("Location"), location));
     } else if (response && !RETRYABLE_STATUSES.includes(response.status)) {
       wasRejected = true;
       form.requestSubmit(submitter);

@@ -12,19 +12,7 @@ export const getTabName = () => tabName;
 
 export function setTabName(name) {
   tabName = name;
-  try {
-    sessionStorage.setItem(storageKey, JSON.stringify(name));
-  } catch (error) { // storage is blocked
-    console.info(error);
-  }
-}
-
-function getRememberedName() {
-  try {
-    return JSON.parse(sessionStorage.getItem(storageKey));
-  } catch {
-    return null;
-  }
+  writeStorage(storageKey, name);
 }
 
 /** Returns the URL with the tab's name. */
@@ -44,11 +32,11 @@ export function getPageUrl(params = {}) {
   return url;
 }
 
-/** Returns the document that this tab would get now. Throws if the request fails. */
-export async function fetchPage(params) {
+/** Returns the document that this tab would get now. Throws if the request fails with another status than `allowed`. */
+export async function fetchPage(params, allowed = 200) {
   const response = await fetch(getPageUrl(params));
-  if (!response.ok) throw new Error(`${response.status}`);
-  return new DOMParser().parseFromString(await response.text(), "text/html");
+  if (response.status !== allowed) throw new Error(`${response.status}`);
+  return parsePage(response);
 }
 
 /** Shows this URL in the address bar, without the tab's name, because the visitor may send the address to others. */
@@ -71,7 +59,7 @@ function isForSomeoneElse(name) {
 export function claimTab() {
   if (document.documentElement.hidden) return false; // first.js is already replacing it
   if (!dataset.tabNames) return true; // a booking
-  const rememberedName = getRememberedName();
+  const rememberedName = readStorage(storageKey);
   if (isForSomeoneElse(rememberedName)) {
     if (JSON.parse(dataset.tabNames).length) {
       replacePage(() => location.replace(addTabName(location, rememberedName)));

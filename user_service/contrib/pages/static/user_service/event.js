@@ -1,10 +1,11 @@
 // The entry point of the event page. Polls for changes, and keeps the page up to date.
 
-import { enableAutosave } from "./event-response.js";
+import { ResponseAutosave } from "./event-response.js";
 import { renderGroup } from "./event-group.js";
-import { revealNewGrid } from "./event-hours.js";
+import { loadNewGrid, revealNewGrid } from "./event-hours.js";
 import { claimTab, fetchPage, getTabName, setTabName } from "./event-tab.js";
 // Indirect dependencies. Importing them here lets the browser fetch all modules in parallel.
+import "../common/autosave.js";
 import "../common/elements.js";
 import "./event-best.js";
 import "./event-heatmap.js";
@@ -14,9 +15,9 @@ const POLL_MILLISECONDS = 20_000;
 const IDLE_MILLISECONDS = 60_000; // after this long without input, a focused field no longer counts as in use
 const eventData = document.getElementById("event").dataset;
 
-// Each section with [data-live] is replaced when its HTML changes, or later if the visitor is using it. Elements with
-// [data-kept] are moved into the new section. A section that the page no longer has becomes empty. Listeners for a
-// section's elements belong on the document, because they would be lost with the element.
+// Each section with [data-live] is replaced when its HTML changes, or later if the visitor is using it, unless it is the
+// outcome. Elements with [data-kept] are moved into the new section. A section that the page no longer has becomes empty.
+// Listeners for a section's elements belong on the document, because they would be lost with the element.
 
 const getComparableHtml = (section) => section.outerHTML.replaceAll(/name="csrfmiddlewaretoken" value="\w+"/g, "");
 const getLiveSections = () => [...document.querySelectorAll("[data-live]")];
@@ -28,16 +29,11 @@ const getNotice = (root) => root.querySelector("#reservations")?.textContent;
 let lastInputAt = 0;
 for (const type of ["pointerdown", "keydown"]) addEventListener(type, () => { lastInputAt = performance.now(); });
 
-function isChanged(field) {
-  if (field.options) return field.selectedIndex !== Math.max([...field.options].findIndex((option) => option.defaultSelected), 0);
-  return field.checked !== field.defaultChecked || (field.defaultValue ?? field.value) !== field.value;
-}
-
 function isInUse(section) {
-  if (performance.now() - lastInputAt >= IDLE_MILLISECONDS) return false;
+  if (section.id === "outcome" || performance.now() - lastInputAt >= IDLE_MILLISECONDS) return false;
   const controls = [...section.querySelectorAll("a, button, input, select, summary")].filter((control) => !control.closest("[data-kept]"));
   // Safari does not focus a clicked control, so also look for changes.
-  return controls.some((control) => control === document.activeElement || isChanged(control));
+  return controls.some((control) => control === document.activeElement || isEdited(control));
 }
 
 function replaceSection(newSection) {
@@ -45,20 +41,39 @@ function replaceSection(newSection) {
   const focused = document.activeElement;
   for (const element of oldSection.querySelectorAll("[data-kept]")) newSection.querySelector(`#${element.id}`)?.replaceWith(element);
   for (const { id } of oldSection.querySelectorAll("details[id][open]")) newSection.querySelector(`#${id}`)?.setAttribute("open", "");
-  const changedCheckboxes = [...oldSection.querySelectorAll("[name=required]")].filter(isChanged);
+  const changedCheckboxes = [...oldSection.querySelectorAll("[name=required]")].filter(isEdited);
   const checkedByValue = new Map(changedCheckboxes.map(({ value, checked }) => [value, checked]));
   for (const checkbox of newSection.querySelectorAll("[name=required]")) {
     checkbox.checked = checkedByValue.get(checkbox.value) ?? checkbox.checked;
     if (checkedByValue.size) checkbox.closest("details").open = true;
   }
   oldSection.replaceWith(newSection);
-  if (newSection.contains(focused)) focused.focus({ preventScroll: true });
+  const sameLink = [...newSection.querySelectorAll("#outcome a")].find(({ text }) => text === focused.text && oldSection.contains(focused));
+  (newSection.contains(focused) ? focused : sameLink)?.focus({ preventScroll: true });
+}
+
+/** Says that the scheduled time is gone, and offers the grid if this page has none. Call it before replacing the outcome. */
+function reportReopening(newPage) {
+  const isScheduled = (page) => Boolean(page.querySelector("#outcome .agreed"));
+  if (isScheduled(document) !== isScheduled(newPage)) document.getElementById("canceled").hidden = isScheduled(newPage);
+  document.getElementById("reopened").hidden = Boolean(autosave) || !newPage.getElementById("answer");
+}
+
+/** Shows the page which says that the event was canceled or deleted. */
+async function showEnd() {
+  const newPage = await fetchPage({}, 404).catch(() => null);
+  const newMain = newPage?.querySelector("main#main"); // a proxy's page has none
+  if (!newMain) return;
+  autosave?.close();
+  document.title = newPage.title;
+  document.querySelector("main").replaceWith(newMain);
 }
 
 /** Reloads the live sections that have news: another ETag, or another notice. Their HTML also changes with the time. */
 async function refresh() {
-  if (document.hidden) return;
+  if (document.hidden || !getLiveSections().length) return;
   const eventResponse = await fetch(eventData.source, { headers: { Accept: "application/json" } }).catch(() => null);
+  if (eventResponse?.status === 404) return showEnd();
   const version = eventResponse?.ok && eventResponse.headers.get("ETag").replace("W/", "");
   const isOutdated = ({ id }) => versionById.get(id) !== version;
   if (!version || !(getLiveSections().some(isOutdated) || getNotice(document))) return;
@@ -66,7 +81,7 @@ async function refresh() {
   const requestedAt = performance.now();
   const requestedName = getTabName();
   const newPage = await fetchPage().catch(() => null);
-  if (!newPage) return;
+  if (!newPage || autosave?.form.ariaBusy === "true") return; // a link or button is waiting for a save
   if (getTabName() === requestedName) setTabName(newPage.getElementById("event").dataset.tabName ?? null);
 
   const getNewSection = (old) => newPage.getElementById(old.id) ?? old.cloneNode();
@@ -74,6 +89,7 @@ async function refresh() {
   const sections = getLiveSections().filter((old) => hasNews(old) && !isInUse(old)).map(getNewSection);
   const getGridTop = () => document.querySelector("[data-painter]")?.getBoundingClientRect().top ?? 0;
   const previousGridTop = getGridTop();
+  reportReopening(newPage);
   for (const section of sections) {
     const html = getComparableHtml(section);
     if (html !== servedHtmlById.get(section.id)) replaceSection(section);
@@ -81,7 +97,8 @@ async function refresh() {
     versionById.set(section.id, version);
   }
   if (sections.some(({ id }) => id === "heading")) document.title = newPage.title;
-  updateResponseForm?.(newPage.getElementById("answer"), requestedAt);
+  const newForm = newPage.getElementById("answer"); // missing if the poll takes no more responses
+  if (newForm) autosave?.takeNews(newForm, requestedAt);
   // Keep the grid under the pointer. But a visitor who reads something above it must not be scrolled away from that.
   if (previousGridTop < innerHeight) scrollBy(0, getGridTop() - previousGridTop);
   document.dispatchEvent(new Event("sectionsreplaced"));
@@ -90,29 +107,33 @@ async function refresh() {
 
 const getScheduleFields = () => [...document.querySelectorAll("#agree [data-kept] :is(input, select)")];
 
-/** Adds what the organizer has entered to the link that shows this page in another time zone, if that is clicked. */
+/** Adds what the organizer has entered, and whom, to the link that shows this page in another time zone, if that is clicked. */
 function keepScheduleFields({ target }) {
   const link = target.closest("#switch-timezone");
   if (!link) return;
   const url = new URL(link.href);
   const pageParams = new URLSearchParams(location.search);
   for (const field of getScheduleFields()) {
-    if (!isChanged(field) && !pageParams.has(field.name)) continue;
+    if (!isEdited(field) && !pageParams.has(field.name)) continue;
     url.searchParams.set(field.name, field.value);
     url.searchParams.set("typed_in", eventData.timezone);
   }
+  if (url.searchParams.has("person") && pageParams.has("person")) url.searchParams.set("person", pageParams.get("person"));
   link.href = url;
 }
 
-let updateResponseForm = null;
+let autosave = null;
 if (claimTab()) {
   renderGroup();
-  document.addEventListener("click", keepScheduleFields); // before the listener of `enableAutosave`, which follows the link
+  document.addEventListener("click", keepScheduleFields);
   const responseForm = document.getElementById("answer");
-  updateResponseForm = responseForm && enableAutosave(responseForm, refresh);
+  autosave = responseForm && new ResponseAutosave(responseForm);
+  autosave?.start();
+  responseForm?.addEventListener("attempted", refresh);
+  document.addEventListener("click", ({ target }) => { if (target.matches("[data-new-grid]")) loadNewGrid(autosave); });
   revealNewGrid();
   setInterval(refresh, POLL_MILLISECONDS);
   document.addEventListener("visibilitychange", refresh);
   // After Back, the browser restores what the organizer has entered only at this point.
-  addEventListener("pageshow", () => { if (getScheduleFields().some(isChanged)) renderGroup(); });
+  addEventListener("pageshow", () => { if (getScheduleFields().some(isEdited)) renderGroup(); });
 }
