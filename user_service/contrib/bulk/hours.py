@@ -7,7 +7,7 @@ from rest_framework.exceptions import ValidationError
 
 from common.domain import week
 from user_service.contrib.bulk.models import Hours, Shift
-from user_service.serializers.availability import IntervalSerializer
+from user_service.serializers.availability import IntervalSerializer, serialize_week
 from user_service.serializers.forms import MAX_TEXT_LENGTH, format_week
 from user_service.timeparse import parse_partial_week
 
@@ -57,8 +57,4 @@ def from_bitmask(bitmask: int) -> Hours:
 
 def format_bitmask(bitmask: int) -> str:
     """Return a week on one line, such as `Mon-Fri 09:00-17:00; Sat 10:00-12:00`."""
-    intervals = [
-        {"day": week.DAYS[day], "start": week.format_time(start), "end": week.format_time(end)}
-        for day, start, end in week.to_intervals(bitmask)
-    ]
-    return format_week(intervals).replace("\n", "; ") or "never available"
+    return format_week(serialize_week(bitmask)["intervals"]).replace("\n", "; ") or "never available"

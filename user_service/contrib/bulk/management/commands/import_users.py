@@ -29,7 +29,6 @@ from user_service.contrib.bulk.readers.encoding import ENCODING_REMEDY, decode_f
 from user_service.contrib.bulk.readers.files import read_file
 from user_service.contrib.bulk.readers.timezones import parse_timezone
 from user_service.contrib.bulk.readers.workbook import is_workbook, read_workbook
-from user_service.contrib.bulk.replacements import warn_of_replacements
 from user_service.contrib.calendars.exceptions import TooManyCalendars
 from user_service.services.sharing import bind_to_current_users, edit_all_sharing_lists
 from user_service.store.users import UpsertOutcome
@@ -135,10 +134,7 @@ class Command(ServiceCommand):
         if import_file.sheet:
             self.warn(f"Sheet used: {import_file.sheet}.")
         rows = _track_position(import_file.rows, file, progress)
-        if import_file.is_exact:
-            rows = self._filter_valid_rows(warn_of_replacements(rows))
-        else:
-            rows = self._combine_rows(rows, progress)
+        rows = self._filter_valid_rows(rows) if import_file.is_exact else self._combine_rows(rows, progress)
         now = timezone.now()
         dry_run_state = DryRunState() if self.dry_run else None
         has_unknown_sharing_emails = False
