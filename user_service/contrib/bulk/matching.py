@@ -119,7 +119,10 @@ class People:
 
     def _add(self, email: str, row: ImportRow) -> Iterator[ImportRow]:
         person = self._by_email.setdefault(email, _Person(row.line))
-        if person.is_other_person(row.values.get("name", "")):
+        name = row.values.get("name", "")
+        if person.is_other_person(name):
+            if row.hours and set(_build_name_key(name).split()) & set(_build_name_key(person.name).split()):
+                self._bad_lines[email] = row.line  # it may be a shift of the same person, with a mistyped name
             message = f"line {person.line} has the same email, but another name. Each user needs an email of their own."
             yield build_error_row(row.line, ParseError(message))
             return

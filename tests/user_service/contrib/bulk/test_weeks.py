@@ -222,6 +222,18 @@ def test_row_of_another_person_adds_no_hours(client):
     assert ("another name" in err, get_week(client)) == (True, MORNING)
 
 
+@pytest.mark.parametrize(
+    ("row", "message"),
+    [(f"Ida Holms,{IDA},Wed,9,12", "another name"), ('Bo,bo@example.org,"Wed,9,12', "Line 3 has unbalanced quotes")],
+)
+def test_bad_row_that_may_hide_shifts_keeps_the_stored_week(client, row, message):
+    import_table("Hours / Mon 9-12")
+
+    err = import_lines("Name,Email,Day,From,To", "IDA,Tue,9,12", row, "IDA,Thu,9,12", code=1)
+
+    assert (message in err, get_week(client)) == (True, MORNING)
+
+
 @pytest.mark.parametrize("separator", ",;")
 @pytest.mark.parametrize(
     "rest",

@@ -22,7 +22,7 @@ from user_service.contrib.bulk.readers.rows import ParsedRow, build_error_row, s
 from user_service.contrib.bulk.readers.table import CSVRow, Table, iter_tables
 from user_service.contrib.bulk.readers.timezones import parse_timezone
 from user_service.contrib.bulk.readers.values import extract_emails, normalize_name
-from user_service.contrib.bulk.readers.week_layouts import WeekColumn, WeekLayout
+from user_service.contrib.bulk.readers.week_layouts import ShiftColumns, WeekColumn, WeekLayout
 from user_service.contrib.bulk.serializers import OptionalNameImportSerializer
 
 _QUOTES_REMEDY = "Put quotes around cells that contain the separator."
@@ -106,6 +106,8 @@ def _extract_emails(layout: Layout, cells: list[str]) -> list[str]:
 
 def _validate_cells(layout: Layout, header: CSVRow, row: CSVRow) -> None:
     if not row.cells:
+        if isinstance(layout.week, ShiftColumns):  # the rest of the file may have more shifts of everyone above
+            raise FileFormatError(f"Line {row.line} has unbalanced quotes, or a cell that is too long. Correct it.")
         raise ParseError("This row has unbalanced quotes, or a cell that is too long. The rest of the file is skipped.")
     surplus = row.width - header.width
     has_cells_without_header = len(row.cells) > len(header.cells)
