@@ -204,15 +204,18 @@ def test_creator_manages_a_poll_on_another_device(ann: str, bob: str, create_tok
         assert "Annie" not in read_form(stranger.get(path))["name"]
 
 
-def test_editing_a_booking_saves_only_the_edited_field(ann: str, bob: str) -> None:
+def test_outdated_form_of_a_booking_shows_both_titles_before_it_saves(ann: str, bob: str) -> None:
     laptop, phone = browse(ann), browse(ann)
     path = book(laptop, "Kickoff", 7)
     url = f"{path}/change"
     older_page = phone.get(url)
     laptop.post(url, read_form(laptop.get(url)) | {"title": "Review"})
 
-    page = phone.post(url, read_form(older_page) | {"place": "Room 5"}, follow=True)
+    conflict = phone.post(url, read_form(older_page) | {"place": "Room 5"})
+    page = phone.post(url, read_form(conflict) | {"title": "Review"}, follow=True)
 
+    assert conflict.status_code == 409
+    assert "“Review” is saved now, and this form has “Kickoff”" in conflict.text
     assert all(text in page.text for text in ("<b>Saved.</b>", "<bdi>Review</bdi>", "<bdi>Room 5</bdi>"))
     assert "<b>Saved.</b>" not in phone.get(path).text
     assert 'name="delete"' not in older_page.text
