@@ -7,7 +7,7 @@ import requests
 from playwright.sync_api import Locator, Page, expect
 
 from tests.support.browser import SWITCH_TAB, TIMEZONE, OpenPage
-from tests.support.event_page import DAY, Event, hour_cell, paint, save, schedule_button
+from tests.support.event_page import DAY, Event, hour_cell, paint, respond, save, schedule_button
 from tests.support.servers import System
 
 pytestmark = pytest.mark.extended
@@ -214,7 +214,7 @@ def test_open_tab_offers_one_switch_after_scheduling_and_after_reopening(ben: Pa
 @pytest.mark.parametrize("has_responded", [False, True])
 def test_organizer_responds_in_a_tab_from_before_she_opened_her_link(open_page, event, has_responded):
     if has_responded:
-        event.respond("Ann", "10:00", "11:00", key=event.key)
+        respond(open_page(event.organizer_link, timezone_id=TIMEZONE), "Ann", "10:00")
     page = open_page(event.link, timezone_id=TIMEZONE)
     expect(open_tab(page, event.organizer_link).get_by_role("link", name="Edit poll")).to_be_visible()
     if not has_responded:  # only a refresh can tell her from a guest

@@ -126,11 +126,11 @@ def test_tick_without_news_changes_nothing(system, site, dora, tab, mark_hour, *
     if has_notice:
         book(system, dora)
     series = {"repeat": "weekly", "until": str(DAY + timedelta(weeks=2))} if days == "weekdays" else {}
-    put("/slot", **SLOT, **series)
+    put("/slot", if_free=False, **SLOT, **series)
     tab.reload()
     if role == "organizer":
         tab.click(link("Choose another time"))
-        tab.wait_for(SCHEDULE)
+        tab.wait_for("//*[@id='best'][not(b)]" if has_notice else SCHEDULE)  # the booking may leave no time
         tab.click("//*[@id='another']/summary")
     else:
         tab.click("//*[@id='overview']/summary")
@@ -156,7 +156,7 @@ def test_error_of_a_late_response_stays_below_the_notice(system, site, dora, tab
     put = mark_hour("attendee", "dates")
     tab.reload()
     book(system, dora)
-    put("/slot", **SLOT)
+    put("/slot", if_free=False, **SLOT)
     tab.click(button("Save"))
     tab.wait_for("//*[@id='outcome']//*[@role='alert']")
 
