@@ -67,3 +67,20 @@ def test_request_without_a_previous_name_changes_no_response(visitor: Client, pa
 
     assert read_form(visitor.get(path))["free"] == [f"{DAY}.09"]
     assert read_form(visitor.get(path + QUERY))["free"] == [f"{DAY}.10"]
+
+
+@pytest.mark.parametrize("name", ["Eve", "Evelyn"])
+def test_organizers_autosave_keeps_the_marks_of_a_guest_who_has_changed_her_name(
+    visitor: Client, path: str, name: str
+) -> None:
+    guest = Client()
+    save(guest, path, "Eve", f"{DAY}.10")
+    organizers_form = read_form(visitor.get(f"{path}?person=Eve"))
+    guest.post(path, read_form(guest.get(path)) | {"name": "Evelyn", "sure": "renamed"})
+
+    one_cell = {"name": name, "free": f"{DAY}.12", "shown": "", "by_itself": "1"}
+    visitor.post(f"{path}?person=Eve", organizers_form | one_cell)
+
+    form = read_form(guest.get(path))
+    assert form["before"] == ["Evelyn"]
+    assert form["free"] == ([f"{DAY}.10", f"{DAY}.12"] if name == "Evelyn" else [f"{DAY}.10"])
