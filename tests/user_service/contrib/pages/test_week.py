@@ -56,6 +56,12 @@ def test_creating_a_user_leads_to_their_week(visitor: Client, client: APIClient)
     assert "hours" not in read_form(visitor.get(ANN))
 
 
+def test_cells_are_named_in_the_language_of_the_page(visitor: Client, ann: dict[str, Any]) -> None:
+    page = visitor.get(ANN, headers={"Accept-Language": "de"})
+
+    assert 'value="6.10" aria-label="Sonntag 10:00"' in page.text
+
+
 def test_partly_free_hour_is_kept_until_its_checkbox_is_cleared(
     visitor: Client, client: APIClient, ann: dict[str, Any]
 ) -> None:

@@ -36,7 +36,7 @@ _EMAIL_INPUT = forms.TextInput(
 )
 # One option group for each row of the table. The value `0.9` is Monday at 09:00.
 _HOUR_CHOICES = [
-    (f"{hour:02d}:00", [(f"{day}.{hour}", f"{name.capitalize()} {hour:02d}:00") for day, name in enumerate(week.DAYS)])
+    (f"{hour:02d}:00", [(f"{day}.{hour}", name) for day, name in enumerate(week.DAYS)])
     for hour in range(week.HOURS_PER_DAY)
 ]
 _CELL_NAME = re.compile(r"([0-6])\.(\d|1\d|2[0-3])", re.ASCII)
@@ -84,11 +84,13 @@ class WeekTable(forms.CheckboxSelectMultiple):
         context = super().get_context(name, value, attrs)
         # The value of a partly selected hour also has its quarters, such as `0.9/12`.
         values_by_cell = {cell_value.partition("/")[0]: cell_value for cell_value in value or ()}
-        for _, options, _ in context["widget"]["optgroups"]:
+        weekdays = {day: format_weekday(day) for day in week.DAYS}
+        for hour, options, _ in context["widget"]["optgroups"]:
             for option in options:
+                option["label"] = f"{weekdays[option['label']]} {hour}"
                 if cell_value := values_by_cell.get(option["value"]):
                     option.update(value=cell_value, selected=True)
-        context["days"] = [format_weekday(day) for day in week.DAYS]
+        context["days"] = list(weekdays.values())
         return context
 
 
