@@ -6,7 +6,7 @@ from typing import Any
 
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import render
-from django.utils.translation import gettext
+from django.utils.translation import gettext, gettext_lazy
 
 from common.api.exceptions import Conflict
 from user_service.access.models import Caller
@@ -22,6 +22,7 @@ from user_service.contrib.pages.paths import event_path
 
 # `remove` declines the meeting, and `rejoin` undoes that. `miss` declines one date of a series, and `come` undoes that.
 ATTENDANCE_ACTIONS = ("remove", "rejoin", "miss", "come")
+NO_LONGER_FREE = gettext_lazy("You are no longer free at that time. Free it up, or ask the organizer to reschedule.")
 
 
 def render_attendance(
@@ -56,8 +57,7 @@ def update_attendance(request: HttpRequest, event_id: str, email: str) -> HttpRe
             day = parse_series_date(data.get("miss") or data.get("come", ""))
             set_absence(event_id, data.get("person", ""), day, credentials, is_absent=bool(data.get("miss")))
     except NotFree as exc:
-        error = gettext("You are no longer free at that time. Free it up, or ask the organizer to reschedule.")
-        return render_attendance(request, event_id, email, caller, exc.status_code, error=error)
+        return render_attendance(request, event_id, email, caller, exc.status_code, error=NO_LONGER_FREE)
     return render_attendance(request, event_id, email, caller)
 
 

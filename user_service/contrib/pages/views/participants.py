@@ -8,8 +8,9 @@ from django.shortcuts import render
 from django.utils import timezone
 from django.utils.translation import gettext
 
-from common.api.exceptions import InvalidRequest
+from common.api.exceptions import Conflict, InvalidRequest
 from user_service.contrib.events import store as event_store
+from user_service.contrib.events.exceptions import NotFree
 from user_service.contrib.events.identifiers import generate_key
 from user_service.contrib.events.links import build_event_url
 from user_service.contrib.events.models import EventAggregate, Participant
@@ -30,6 +31,7 @@ from user_service.contrib.pages.grid import has_time_to_respond
 from user_service.contrib.pages.key_policy import activate_key
 from user_service.contrib.pages.paths import event_path, series_date_path
 from user_service.contrib.pages.permissions import require_organizer
+from user_service.contrib.pages.views.attendance import NO_LONGER_FREE
 from user_service.contrib.pages.views.base import Confirmation, ConfirmView, EventPageView
 
 
@@ -42,7 +44,10 @@ class ManageParticipantsView(ConfirmView):
             return self._remove(aggregate, name)
         credentials = authentication.get_credentials(request)
         if name := request.POST.get("rejoin"):
-            undo_decline(event_id, name, credentials)
+            try:
+                undo_decline(event_id, name, credentials)
+            except NotFree as exc:
+                raise Conflict(NO_LONGER_FREE) from exc
             return HttpResponseRedirect(event_path(event_id))
         require_organizer(request, aggregate.event)
         if name := request.POST.get("renew"):
