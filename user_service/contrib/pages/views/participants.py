@@ -47,7 +47,7 @@ class ManageParticipantsView(ConfirmView):
             try:
                 undo_decline(event_id, name, credentials)
             except NotFree as exc:
-                raise Conflict(NO_LONGER_FREE) from exc
+                raise Conflict(str(NO_LONGER_FREE)) from exc
             return HttpResponseRedirect(event_path(event_id))
         require_organizer(request, aggregate.event)
         if name := request.POST.get("renew"):
