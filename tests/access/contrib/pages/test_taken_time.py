@@ -368,6 +368,17 @@ def test_added_hours_become_hers_when_she_saves(poll, phone, book, query):
     assert get_reserved(poll) == ["07 15:00-16:00"]
 
 
+@pytest.mark.usefixtures("mark_all_day")
+def test_added_hours_that_her_grid_has_not_shown_do_not_become_hers(poll, phone, book, query):
+    book(**at("14:00", "15:00"))
+    poll.call("PATCH", "", {"end": "10:00"})
+
+    save(phone, poll.path)
+
+    poll.call("PATCH", "", {"end": "18:00"})
+    assert query(poll) == ["07 11:00-18:00"]
+
+
 # Undoing a decline
 
 

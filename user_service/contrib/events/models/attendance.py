@@ -1,6 +1,5 @@
 """Which days and meetings of an event suit a participant."""
 
-from dataclasses import replace
 from datetime import date
 from zoneinfo import ZoneInfo
 
@@ -57,9 +56,8 @@ def compute_added_intervals(event: Event, participant: Participant, start: int, 
     """Return the time that someone else has marked for the owner of a response. It counts like a guest's."""
     if not participant.own_timezone:
         return ()
-    own = replace(participant, hours=participant.own_hours, timezone=participant.own_timezone)
     marked = compute_marked_intervals(event, participant, start, end)
-    return subtract(marked, compute_marked_intervals(event, own, start, end))
+    return subtract(marked, compute_marked_intervals(event, participant.own_part, start, end))
 
 
 def get_lookup_range(event: Event, start: int, end: int) -> tuple[int, int]:
