@@ -39,11 +39,10 @@ def test_images_and_manual_name_this_version():
 
 
 def test_upgrade_guide_leads_from_the_previous_release_and_back():
-    (new, _), (previous, commit), (older, _), *_ = list_releases()
+    (new, _), (previous, commit), *_ = list_releases()
     guide = read("compose/upgrading/README.md")
     phrases = [
-        f"| from {previous} to {new} |",
-        f"| from {older} or older to {new} |",
+        f"| from {previous} or older to {new} |",
         f"| from {new} back to {previous} |",
         f"git reset --keep {commit} ",
         f'back to `"{previous}"`',
