@@ -379,6 +379,18 @@ def test_added_hours_that_her_grid_has_not_shown_do_not_become_hers(poll, phone,
     assert query(poll) == ["07 11:00-18:00"]
 
 
+@pytest.mark.usefixtures("mark_all_day")
+def test_her_autosave_keeps_the_added_hours_in_her_grid(poll, phone, query):
+    poll.call("PATCH", "", {"end": "14:00"})
+    form = read_form(phone.get(poll.path))
+
+    phone.post(poll.path, form | {"by_itself": "1", "shown": form["free"][0], "free": []})  # she clears the first cell
+
+    assert read_form(phone.get(poll.path))["free"] == form["free"][1:]
+    poll.call("PATCH", "", {"end": "18:00"})
+    assert query(poll) == ["07 09:00-10:00", "07 14:00-18:00"]
+
+
 # Undoing a decline
 
 
