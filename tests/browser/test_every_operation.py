@@ -162,7 +162,6 @@ class Walk:
     def schedule_poll(self) -> None:
         url = f"{self.system.users}/events/{self.parameters['event_id']}"
         slot = {"start": f"{DATES[0]}T15:00:00Z", "end": f"{DATES[0]}T16:00:00Z"}
-        assert self.api.put(f"{url}/people/Ann", json={"email": ANN}).ok
         assert self.api.put(f"{url}/slot", json=slot | RUNNING_SERIES, headers=self.key_header).ok
 
     def clear(self) -> None:

@@ -148,16 +148,13 @@ def test_skipped_date_of_a_poll_follows_its_week_on_the_page_only(office):
     assert office.read_busy("Ben") == slots(WEEKLY, 0, 1, 2, 3)
 
 
-def test_organizer_who_cannot_come_is_asked_to_skip_the_date(office):
+def test_organizer_cannot_decline_a_date(office):
     path = book(office, WEEKLY)
 
     page = office.organize(f"{path}/absences", person="Ann", miss=WEEKLY.date(1))
-    assert "for everyone?" in page.text
-    assert get_recipients(office) == []
-    office.confirm(f"{path}/absences", page)
 
-    assert get_recipients(office) == ["Ann", "Ben"]
-    assert get_attended(office, "Ben") == slots(WEEKLY, 0, 2, 3)
+    assert "As the organizer, you can’t decline" in page.text
+    assert (get_recipients(office), get_attended(office, "Ann")) == ([], slots(WEEKLY, 0, 1, 2, 3))
 
 
 @pytest.mark.quick
