@@ -357,11 +357,18 @@ def test_hours_that_the_organizer_has_added_are_reserved_only_on_request(poll, p
     assert get_reserved(poll) == ["07 10:30-11:30"]
 
 
-@pytest.mark.usefixtures("mark_all_day")
-def test_added_hours_become_hers_when_she_saves(poll, phone, book, query):
-    book(**at("14:00", "15:00"))
+def autosave(browser, poll, form, *, marked=(), cleared=()):
+    """An autosave names only the changed cells."""
+    response = browser.post(poll.path, form | {"by_itself": "1", "shown": " ".join(cleared), "free": list(marked)})
+    assert response.status_code == 302
 
-    save(phone, poll.path)
+
+@pytest.mark.usefixtures("mark_all_day")
+def test_added_hours_become_hers_when_she_marks_them(poll, phone, book, query):
+    book(**at("14:00", "15:00"))
+    book("private", **at("16:00", "17:00"))
+
+    autosave(phone, poll, read_form(phone.get(poll.path)), marked=["monday.14", "monday.15"])
 
     assert query(poll) == ["07 14:00-15:00"]
     poll.schedule(**at("15:00", "16:00"))
@@ -369,26 +376,51 @@ def test_added_hours_become_hers_when_she_saves(poll, phone, book, query):
 
 
 @pytest.mark.usefixtures("mark_all_day")
-def test_added_hours_that_her_grid_has_not_shown_do_not_become_hers(poll, phone, book, query):
+def test_added_hours_become_hers_when_she_sends_them(api_request, poll, dora, book, query):
     book(**at("14:00", "15:00"))
-    poll.call("PATCH", "", {"end": "10:00"})
+    body = {"intervals": [{"day": "monday", "start": "09:00", "end": "18:00"}]}
 
-    save(phone, poll.path)
+    assert api_request("PUT", f"/events/{poll.id}/people/Dora", dora, body).status_code == 200
 
-    poll.call("PATCH", "", {"end": "18:00"})
-    assert query(poll) == ["07 11:00-18:00"]
+    assert query(poll) == ["07 14:00-15:00"]
 
 
 @pytest.mark.usefixtures("mark_all_day")
-def test_her_autosave_keeps_the_added_hours_in_her_grid(poll, phone, query):
-    poll.call("PATCH", "", {"end": "14:00"})
+def test_saving_her_grid_does_not_make_the_added_hours_hers(poll, phone, book, query):
+    """They may be in a week of the grid that she has not opened."""
+    book(**at("14:00", "15:00"))
+
+    save(phone, poll.path)
+
+    assert query(poll) == []
+
+
+@pytest.mark.usefixtures("mark_all_day")
+@pytest.mark.parametrize(("end_at_load", "end_at_save"), [("11:00", "18:00"), ("18:00", "11:00"), ("18:00", "18:00")])
+def test_her_autosave_neither_adopts_nor_drops_the_added_hours(poll, phone, book, query, end_at_load, end_at_save):
+    book(**at("14:00", "15:00"))
+    poll.call("PATCH", "", {"end": end_at_load})
     form = read_form(phone.get(poll.path))
+    poll.call("PATCH", "", {"end": end_at_save})
 
-    phone.post(poll.path, form | {"by_itself": "1", "shown": form["free"][0], "free": []})  # she clears the first cell
+    autosave(phone, poll, form, cleared=["monday.09"])
 
-    assert read_form(phone.get(poll.path))["free"] == form["free"][1:]
     poll.call("PATCH", "", {"end": "18:00"})
-    assert query(poll) == ["07 09:00-10:00", "07 14:00-18:00"]
+    assert query(poll) == ["07 09:00-10:00"]
+
+
+@pytest.mark.parametrize("response", ["week"])
+def test_hours_that_are_marked_with_the_key_of_her_response_do_not_become_hers(api_request, poll, book, query):
+    """The organizer can get that key with *New link*."""
+    book(**at("14:00", "15:00"))
+    key = api_request("POST", f"/events/{poll.id}/people/Dora/key", poll.key).json()["key"]
+    poll.call("PATCH", "", {"end": "18:00", "required_people": ["Dora"]})
+    poll.call("PUT", "/people/Dora", {"intervals": [{"day": "monday", "start": "09:00", "end": "14:00"}]}, key)
+    browser = open_browser(key)
+
+    autosave(browser, poll, read_form(browser.get(poll.path)), marked=["monday.14"])
+
+    assert query(poll) == ["07 15:00-18:00"]
 
 
 # Undoing a decline

@@ -7,7 +7,7 @@ from django.conf import settings
 from common.web.i18n import get_language_tag
 from user_service.access.models import Caller
 from user_service.contrib.events.identifiers import build_keyless_digest, generate_key, hash_key
-from user_service.contrib.events.models import Event, EventAggregate, Owner, Participant
+from user_service.contrib.events.models import Event, EventAggregate, Owner, Participant, ResponseInput
 from user_service.contrib.events.permissions import Credentials
 from user_service.contrib.events.services.double_booking import sees_all_meetings
 from user_service.contrib.events.services.meetings import get_logged_in_user
@@ -69,12 +69,15 @@ def keep_user_of_week(event: Event, participant: Participant, credentials: Crede
 
 
 def with_own_hours(
-    aggregate: EventAggregate, old: Participant, new: Participant, credentials: Credentials
+    aggregate: EventAggregate, old: Participant, new: Participant, response: ResponseInput, credentials: Credentials
 ) -> Participant:
-    """Remember which hours the owner has offered if someone else changes them, until the owner saves again."""
+    """Remember which hours the owner has offered, as long as the response also has those of someone else."""
     if new.is_user or new.owner is None:
         return new
-    if old.owner != new.owner or sees_all_meetings(credentials, new.owner) or is_organizers_own(aggregate, new):
+    is_owner = sees_all_meetings(credentials, new.owner)
+    if is_owner and response.own_hours is not None and response.own_hours != new.hours:
+        return replace(new, own_hours=response.own_hours, own_timezone=new.timezone)
+    if old.owner != new.owner or is_owner or is_organizers_own(aggregate, new):
         return replace(new, own_hours={}, own_timezone="")
     if old.own_timezone or (old.hours, old.timezone) == (new.hours, new.timezone):
         return new
