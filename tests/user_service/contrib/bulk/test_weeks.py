@@ -53,6 +53,7 @@ def test_column_of_hours_is_found_by_a_word_in_its_header(client, header):
         ("Tag,Von,Bis / Montag,9:00,12:00 / Dienstag,9:00,12:00", TWO_MORNINGS),
         ("Days,Hours / Mon-Tue,9-12", TWO_MORNINGS),
         ("Day,From,To,Available,Remote / Mon,9,12,yes,no / Tue,,,no,no / Wed,OFF,,no,", MORNING),
+        ("Day,From,To,Shift,Break,Lunch / Mon,9,12,Lunch,1,yes", MORNING),
         ("Hours / Mon 9-12 /  / Monday 09:00-12:00 / Tue 9-12 / Wed off", TWO_MORNINGS),
         ("Hours,Created at / Mon 9-12,2030-01-07 09:00 / Tue 9-12,2030-01-07 09:00", TWO_MORNINGS),
         ("Timestamp,Hours / 1/7/2030 9:00:00,Tue 9-12 / 1/7/2030 9:05:00,Mon 9-12 / 1/7/2030 9:06:00,", MORNING),
@@ -86,10 +87,6 @@ def test_usual_layouts_are_read(client, table, expected):
         ("Pon,Wt / 9-12,9-12", "'Pon' holds hours"),
         ("Day,From,To,Lunch / Mon,9,17,12-13", "'Lunch' holds hours"),
         ("Date,Day,From,To / 2030-01-07,Mon,9,17", "has dates"),
-        ("Day,From,To,Available? / Mon,9,17,yes / Tue,9,17,No", "'Available?' has 'No' beside hours"),
-        ("Day,From,To,Busy / Mon,9,17,FALSE / Tue,9,17,TRUE", "'Busy' has 'TRUE' beside hours"),
-        ("Day,From,To,Status / Mon,9,17,Available / Tue,9,17,Not available", "'Status' has 'Not available' beside"),
-        ("Day,Hours,Type / Mon,9-17,Work / Mon,12-13,Lunch", "'Type' has 'Lunch' beside hours"),
         ("Day,From,To / 2030-01-07,9,17", "A date is no weekday"),
         ("Remote days,Hours / Mon,9-17", "It is unclear whether 'Remote days' and 'Hours'"),
         ("Start,End / 9:00,17:00", "no column has their days"),
@@ -149,6 +146,12 @@ def test_column_without_times_is_left_out(table):
         ("Day,From,To / Mon,9,12 / 2030-01-08,9,12", "'2030-01-08' is a date"),
         ("Day,From,To / Mon,9,12 / Tue,9,", "needs a start and an end"),
         ("Day,From,To / Mon,9,12 / ,14,17", "has no day"),
+        ("Day,From,To,Available (Y/N) / Mon,9,17,Y / Tue,9,17,N", "'Available (Y/N)' has 'N'"),
+        ("Tag,Von,Bis,Verfügbar? / Montag,9,17,ja / Dienstag,9,17,nein", "'Verfügbar?' has 'nein'"),
+        ("Day,From,To,Is busy / Mon,9,17,FALSE / Tue,9,17,TRUE", "'Is busy' has 'TRUE'"),
+        ("Day,From,To,Status / Mon,9,17,Available / Tue,9,17,Not available", "'Status' has 'Not available'"),
+        ("Type,Mon,Tue / Work,9-12, / Unavailable,,9-12", "'Type' has 'Unavailable'"),
+        ("Type,Hours / Work,Mon 9-12 / Lunch,Mon 12-13", "'Type' has 'Lunch'"),
         ("Day,From,To / Mon,9,12 / Mon,10,14", "contradicts"),
         ("Day,From,To / Mon-Fri,9,17 / Fri,9,13", "contradicts"),
         ("Day,From,To / Mon,9,12 / Mon,off,", "contradicts"),
@@ -160,6 +163,15 @@ def test_column_without_times_is_left_out(table):
 def test_person_with_a_bad_row_gets_no_part_of_a_week(client, table, message):
     assert message in import_table(table, code=1)
     assert get_week(client) is None
+
+
+def test_hours_that_are_not_free_are_found_below_the_sample_and_with_an_option(client):
+    rows = [f"Bo,bo{number}@example.org,Mon,9,12," for number in range(120)]
+    lines = "Name,Email,Day,From,To,Status", *rows, "IDA,Tue,9,12,Busy"
+
+    err = import_lines(*lines, options=["--availability-column", "Day"], code=1)
+
+    assert ("'Status' has 'Busy'" in err, get_week(client)) == (True, None)
 
 
 @pytest.mark.parametrize("person", [",", "Ida Holm,", "Ida Holm,ida@"])

@@ -143,9 +143,21 @@ def _parse_row(layout: Layout, header: CSVRow, row: CSVRow, cells: list[str], em
         except ValueError as exc:
             raise ValidationError({"timezone": [str(exc)]}) from None
     hours, warnings = _parse_hours(layout.week, cells) if layout.week else ((), [])
+    if hours:
+        _validate_hours_are_free(layout, cells)
     if hours and "week" in data:
         raise ValidationError({"week": ["Provide either a week or intervals, not both."]}, code="one_of")
     return ParsedRow(data, emails[1:], warnings, hours)
+
+
+def _validate_hours_are_free(layout: Layout, cells: list[str]) -> None:
+    for status in layout.statuses:
+        if status.denies_hours(cells) and layout.week and has_range(layout.week.build_text(cells)):
+            header, cell = status.column.header.text, cells[status.column.index]
+            raise ParseError(
+                f"The column {header!r} has {cell!r}, but the hours of a row are stored as free time. "
+                "If they are not free, remove this row. Otherwise, remove that column."
+            )
 
 
 def _parse_hours(week: WeekLayout, cells: list[str]) -> tuple[Hours, list[str]]:

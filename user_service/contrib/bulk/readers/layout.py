@@ -12,6 +12,7 @@ from user_service.contrib.bulk.models import ColumnChoices
 from user_service.contrib.bulk.readers.columns import Column, Name, find_names
 from user_service.contrib.bulk.readers.headers import NAME_KINDS, Role, normalize_header
 from user_service.contrib.bulk.readers.people import Person, find_email_columns, find_owner, select_person
+from user_service.contrib.bulk.readers.statuses import StatusColumn, find_status_columns
 from user_service.contrib.bulk.readers.table import Table
 from user_service.contrib.bulk.readers.timezones import find_timezone_column
 from user_service.contrib.bulk.readers.week_columns import find_week_layout, has_responses
@@ -33,6 +34,7 @@ class Layout(NamedTuple):
         fields: The columns beside the name, the email and the week, by kind.
         is_week_chosen: Whether an option has named a column of the week.
         has_responses: Whether the rows are the responses to a form.
+        statuses: The columns that can say that the hours of a row are not free.
     """
 
     columns: list[Column]
@@ -41,6 +43,7 @@ class Layout(NamedTuple):
     week: WeekLayout | None
     is_week_chosen: bool
     has_responses: bool
+    statuses: list[StatusColumn]
 
 
 def select_layout(table: Table, choices: ColumnChoices) -> Layout:
@@ -77,7 +80,8 @@ def _build_layout(columns: list[Column], person: Person, names: list[Name], choi
             fields = {"timezone": timezone} | fields
     elif choices.timezone.lower() != NO_COLUMN:
         fields = {"timezone": _get_column(columns, choices.timezone)} | fields
-    return Layout(columns, person, fields, week, bool(choices.availability), has_responses(columns, week))
+    statuses = find_status_columns(column for column in others if column not in week.columns) if week else []
+    return Layout(columns, person, fields, week, bool(choices.availability), has_responses(columns, week), statuses)
 
 
 def _is_own(person: Person, names: list[Name], column: Column) -> bool:

@@ -3,7 +3,6 @@
 import re
 from collections import defaultdict
 from collections.abc import Callable, Sequence
-from itertools import product
 
 from user_service.contrib.bulk.exceptions import ColumnError
 from user_service.contrib.bulk.readers import hour_values as values
@@ -22,13 +21,6 @@ _HOURS_WORD = re.compile(rf"\b(?:{_HOURS}|work(?:ing)?hours|when .*work)\b")
 _NEGATION = re.compile(
     r"\b(?:not?|non|never|cannot|can t|except|off|out of|outside|after|busy|blocked|away|lunch|breaks?|quiet|class|"
     r"on call|unavail\w*|nicht|keine?|pas|hors|sin|indisponib\w*)\b"
-)
-_NOT_FREE = r"(?:un|not )available|busy|blocked|away|(?:lunch )?break|lunch"
-# A header, and a cell below it that says that the hours of its row are not free.
-_NOT_FREE_CELLS = (
-    (re.compile("available|availability|free"), re.compile("no?|false|0")),
-    (re.compile(_NOT_FREE), re.compile("y(?:es)?|true|1|x")),
-    (re.compile(".*"), re.compile(_NOT_FREE)),
 )
 _START = "start|starts|begin|from|in|von|beginn|anfang|debut|de|desde|inicio|entrada"
 _END = "end|ends|finish|stop|to|until|till|out|bis|ende|fin|a|hasta|salida"
@@ -79,8 +71,6 @@ def find_week_layout(
     _validate_times_have_headers(layout, others)
     _validate_other_hours(layout, others)
     _validate_times_have_days(layout, others)
-    if isinstance(layout, ShiftColumns):
-        _validate_shifts_are_free(layout, others)
     if layout and any(mentions_timezone(column.header.text) for column in layout.columns):
         raise _build_error(
             "A header of the hours names a time zone, but hours are stored in each user's own time zone. "
@@ -249,22 +239,6 @@ def _validate_times_have_days(layout: WeekLayout | None, others: list[Column]) -
         "Add a column Days, with weekdays such as Mon-Fri, or use headers such as Mon start. A date is no weekday.",
         [layout] if isinstance(layout, DayColumns | ShiftColumns) else [],
     )
-
-
-def _validate_shifts_are_free(layout: ShiftColumns, others: list[Column]) -> None:
-    """Reject a table that also has rows for the hours in which someone is not free."""
-    indexes = [times[0].index for times in layout.all_times]
-    for column, (header, denial) in product(others, _NOT_FREE_CELLS):
-        if not header.fullmatch(column.words):
-            continue
-        for cell, row in zip(column.cells, column.sample, strict=True):
-            has_times = any(row[index] and not values.is_day_off(row[index]) for index in indexes)
-            if has_times and denial.fullmatch(normalize_words(cell)):
-                raise _build_error(
-                    f"The column {column.header.text!r} has {cell!r} beside hours, but the hours of every row would "
-                    "count as free. Keep only the rows with free time.",
-                    [layout],
-                )
 
 
 def _holds_clock_times(column: Column) -> bool:
