@@ -21,6 +21,7 @@ from user_service.store import users
 DORA = "dora@example.org"
 MORNING = [{"day": "monday", "start": "09:00", "end": "12:00"}]
 SERIES = {"repeat": "weekly", "until": "2030-01-21"}
+ADDED = "Someone else has marked some of these hours for you"
 UNRESERVED = "This poll doesn’t reserve your time on"
 
 both_responses = pytest.mark.parametrize("response", ["marks", "week"])
@@ -373,6 +374,37 @@ def test_added_hours_become_hers_when_she_marks_them(poll, phone, book, query):
     assert query(poll) == ["07 14:00-15:00"]
     poll.schedule(**at("15:00", "16:00"))
     assert get_reserved(poll) == ["07 15:00-16:00"]
+
+
+@pytest.mark.usefixtures("mark_all_day")
+def test_she_confirms_the_added_hours_that_her_form_has(poll, phone, book, query):
+    book(**at("14:00", "15:00"))
+    book("private", **at("16:00", "17:00"))
+    poll.call("PATCH", "", {"end": "16:00"})
+    page = phone.get(poll.path)
+    assert ADDED in read_text(page)
+    assert ADDED not in read_text(open_browser(poll.key).get(f"{poll.path}?person=Dora"))
+
+    page = phone.post(poll.path, read_form(page) | {"claim": "1"}, follow=True)
+
+    assert ADDED not in read_text(page)
+    poll.call("PATCH", "", {"end": "18:00"})
+    assert query(poll) == ["07 14:00-15:00"]
+    assert ADDED in read_text(phone.get(poll.path))
+
+
+def test_her_save_in_an_all_day_poll_leaves_her_own_hours_in_their_time_zone(api_request, ann, phone, book, query):
+    book(**at("14:00", "15:00"))
+    poll = Poll(api_request, ann, end="18:00")
+    save(phone, poll.path, free=["2030-01-07.09", "2030-01-07.10"])
+    intervals = [{"date": "2030-01-07", "start": "04:00", "end": "13:00"}]
+    poll.call("PUT", "/people/Dora", {"intervals": intervals, "timezone": "America/New_York"})
+    poll.call("PATCH", "", {"start": "00:00", "end": "24:00", "duration": 1440, "required_people": ["Dora"]})
+
+    save(phone, poll.path)
+
+    poll.call("PATCH", "", {"start": "09:00", "end": "18:00", "duration": 60})
+    assert query(poll) == []
 
 
 @pytest.mark.usefixtures("mark_all_day")

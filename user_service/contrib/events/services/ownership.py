@@ -75,8 +75,10 @@ def with_own_hours(
     if new.is_user or new.owner is None:
         return new
     is_owner = sees_all_meetings(credentials, new.owner)
-    if is_owner and response.own_hours is not None and response.own_hours != new.hours:
-        return replace(new, own_hours=response.own_hours, own_timezone=new.timezone)
+    if is_owner and response.own_hours is not None:
+        timezone = old.own_timezone if aggregate.event.is_all_day else new.timezone  # a grid of days converts nothing
+        if (response.own_hours, timezone) != (new.hours, new.timezone):
+            return replace(new, own_hours=response.own_hours, own_timezone=timezone)
     if old.owner != new.owner or is_owner or is_organizers_own(aggregate, new):
         return replace(new, own_hours={}, own_timezone="")
     if old.own_timezone or (old.hours, old.timezone) == (new.hours, new.timezone):

@@ -40,7 +40,7 @@ class ResponseForm(SerializerForm):
     - `shown`: The initially selected cells. Only the differences between the two are saved.
     - `asked`: The hours of the event that the visitor has seen, in the time zone `asked_in`.
     - `sure`: The visitor has confirmed a new name.
-    - `claim`: The visitor gives a guest's response to their account.
+    - `claim`: The visitor gives a guest's response to their account, or confirms the hours that someone else has added.
     - `by_itself`: The request is an autosave.
     """
 
