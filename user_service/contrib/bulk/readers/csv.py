@@ -156,7 +156,8 @@ def _validate_hours_are_free(layout: Layout, cells: list[str]) -> None:
             header, cell = status.column.header.text, cells[status.column.index]
             raise ParseError(
                 f"The column {header!r} has {cell!r}, but the hours of a row are stored as free time. "
-                "If they are not free, remove this row. Otherwise, remove that column."
+                "If they are not free, remove this row, and leave its hours out of the person's other rows. "
+                "Otherwise, remove that column."
             )
 
 

@@ -21,6 +21,8 @@ _CELLS_BY_HEADER = {
 
 
 class StatusColumn(NamedTuple):
+    """A column, and those of its cells that say that the hours beside them are not free."""
+
     column: Column
     not_free: re.Pattern[str]
 
