@@ -393,6 +393,17 @@ def test_she_confirms_the_added_hours_that_her_form_has(poll, phone, book, query
     assert ADDED in read_text(phone.get(poll.path))
 
 
+@pytest.mark.usefixtures("mark_all_day")
+def test_hour_that_she_clears_while_she_confirms_is_no_longer_hers(poll, phone, book, query):
+    book(**at("09:00", "10:00"))
+    form = read_form(phone.get(poll.path))
+
+    phone.post(poll.path, form | {"claim": "1", "free": form["free"][1:]})
+
+    poll.call("PUT", "/people/Dora", {"intervals": [{"day": "monday", "start": "09:00", "end": "18:00"}]})
+    assert query(poll) == []
+
+
 def test_her_save_in_an_all_day_poll_leaves_her_own_hours_in_their_time_zone(api_request, ann, phone, book, query):
     book(**at("14:00", "15:00"))
     poll = Poll(api_request, ann, end="18:00")
