@@ -21,6 +21,9 @@ class CalendarsConfig(AppConfig):
         from user_service.contrib.lib import worker  # noqa: PLC0415  needs the settings
 
         register(check_settings)
+        # Twice, because a deletion may be killed after its last write, or take longer than the delay of a rewrite.
+        signals.user_deleting.connect(erase_from_disk)
+        signals.user_deleted.connect(erase_from_disk)
         signals.user_deleted.connect(on_user_deleted)
         signals.email_change_requested.connect(on_email_change_requested)
         signals.email_changing.connect(on_email_changing)
@@ -33,12 +36,16 @@ class CalendarsConfig(AppConfig):
 # The receivers import on first use, so that other management commands do not load the OAuth and iCalendar libraries.
 
 
-def on_user_deleted(*, user: Any, calendars: list[bytes], **kwargs: Any) -> None:
-    """Revoke W2Meet's access to the calendars of a deleted user, and have the user erased from the disk."""
+def erase_from_disk(**kwargs: Any) -> None:
     from user_service.contrib.calendars.erasure import request_rewrite  # noqa: PLC0415
-    from user_service.contrib.calendars.revocation import revoke_access  # noqa: PLC0415
 
     request_rewrite()
+
+
+def on_user_deleted(*, user: Any, calendars: list[bytes], **kwargs: Any) -> None:
+    """Revoke W2Meet's access to the calendars of a deleted user."""
+    from user_service.contrib.calendars.revocation import revoke_access  # noqa: PLC0415
+
     revoke_access(user, map(Calendar.decode, calendars))
 
 

@@ -27,7 +27,7 @@ logger = logging.getLogger(__name__)
 
 
 def request_rewrite() -> None:
-    """Ask the worker for a rewrite. This never fails, because the caller's change is already stored."""
+    """Ask the worker for a rewrite. This never fails, because the caller's change does not depend on it."""
     with suppress(ServiceUnavailable):
         run(script(_REQUEST_SCRIPT, [keys.REWRITE_REQUESTED], int(time.time())))
 

@@ -134,11 +134,11 @@ def decrypt_calendar(email: str) -> tuple[str, dict[str, str]]:
 
 def read_comparable_data(primaries: Primaries) -> dict[str, str]:
     """Return all data, without the times, counters and random values that differ between two equal runs."""
-    replaced_at = r"\d{10}\]"  # the end of a `FormerEmail`
+    timestamps = r"\d{10}\]|^b'\d{10}'$"  # the end of a `FormerEmail`, and the request for a rewrite
     fields = "updated_at|change|as_of|generation|secret|progress|next_read|next_sync"
     varying = rf"(\"({fields})\":|b'(changed_at|used_at)', )[^,}})]+"
     return {
-        key: re.sub(f"{varying}|{replaced_at}", "", str(sorted(value.items()) if isinstance(value, dict) else value))
+        key: re.sub(f"{varying}|{timestamps}", "", str(sorted(value.items()) if isinstance(value, dict) else value))
         if not isinstance(value, set)
         else str(sorted(value))
         for key, value in primaries.read_all().items()
