@@ -10,7 +10,7 @@ import requests
 import schemathesis
 from schemathesis import Case, GenerationMode, HookContext
 
-from common.domain import timezones, window
+from common.domain import timezones, week, window
 
 MAX_EMAILS_IN_QUERY = 50
 _DATE_TIME_PATTERN = (
@@ -201,10 +201,12 @@ def _fix_dates(values: dict[str, Any]) -> None:
 
 
 def _fix_date_range(values: dict[str, Any]) -> None:
-    """Put the dates in order, less than a year apart."""
+    """Put the dates in order, less than a year apart, and let `days` match the first."""
     if {"from", "to"} <= values.keys():
         first, last = sorted(map(date.fromisoformat, (values["from"], values["to"])))
         values |= {"from": first.isoformat(), "to": min(last, first + timedelta(days=300)).isoformat()}
+    if "from" in values and isinstance(values.get("days"), list):
+        values["days"][0] = week.DAYS[date.fromisoformat(values["from"]).weekday()]
 
 
 def _fix_calendar(values: dict[str, Any]) -> None:
