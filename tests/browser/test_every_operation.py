@@ -285,7 +285,8 @@ class Walk:
             if schema.get("type") == "boolean" and not {"const", "enum"} & schema.keys():
                 options, default = dict(control["options"]), schema.get("default")
                 shows_default = default is None or to_text(default) in options.get(control["value"], "")
-                self.expect(operation, BOOLEAN, {"true", "false"} <= options.keys() and shows_default, name)
+                values = options.keys() or set(re.findall("<code>(.*?)</code>", control["help"]))  # or a text box
+                self.expect(operation, BOOLEAN, {"true", "false"} <= values and shows_default, name)
         if omitted := operation.fields.keys() - texts.keys():
             notes = " ".join(form.locator(".omitted").all_text_contents())
             json_help = " ".join(control["help"] for control in controls if "JSON" in control["help"])

@@ -41,8 +41,8 @@ def test_mark_is_refused_if_the_poll_has_another_kind_of_day(open_page, system, 
     poll = Event(system)
     page = open_page(poll.link, timezone_id=TIMEZONE)
     page.get_by_label("Your name", exact=True).fill("Dora")
+    stop_updates(page, poll)  # before the save, which starts an update
     paint(page, "10:00")
-    stop_updates(page, poll)
     poll.call("PATCH", **change)
 
     hour_cell(page, "12:00").click()

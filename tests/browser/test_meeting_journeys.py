@@ -242,14 +242,14 @@ def test_organizer_moves_one_date_in_three_taps(system: System, mail_server: Mai
     ann.goto(f"{system.suggestions}/find?{SEARCH_WINDOW}&repeat=weekly")
     ann.get_by_role("textbox", name="Who must come?").fill(f"{BOB}, {CYD}")  # the page adds Ann
     series_url = book(ann, SERIES)
-    expect(ann.get_by_role("status")).to_have_text("Booked. The invitations will be sent by email.")
+    expect(ann.locator(".notice[role=status]")).to_have_text("Booked. The invitations will be sent by email.")
 
     ann.get_by_role("link", name="Move: Mon 14 Jan").tap()
     expect(ann.locator(".summary")).to_have_text(f"{SERIES} Currently: Mon 14 Jan, 09:00 to 10:00")
     ann.get_by_role("link", name="Move here: Tue 15 Jan").tap()
     ann.get_by_role("button", name="Move this date").tap()
 
-    expect(ann.get_by_role("status")).to_contain_text("Moved.")
+    expect(ann.locator(".notice[role=status]")).to_contain_text("Moved.")
     expect(ann).to_have_url(f"{series_url}?date=2030-01-14#date-2030-01-14")
     expect_attendees(ann, "Ann (you) Organizer", "Bob Invited", "Cyd Invited")
 

@@ -44,11 +44,12 @@ def visitor(request, system):
         yield CachingChromiumVisitor(request.getfixturevalue("caching_page"))
 
 
-def leave_and_go_back(visitor, *targets):
+def leave_and_go_back(visitor, *targets, meanwhile=lambda: None):
     """Click on these elements, press Back, and check that the page has come from the cache."""
     visitor.evaluate(RECORD_CACHE_USE)
     for target in targets:
         visitor.click(target)
+    meanwhile()
     visitor.back()
     is_shown = "document.cookie.includes('cached=1') && !document.documentElement.hidden"
     eventually(lambda: visitor.evaluate(f"{is_shown} && document.readyState === 'complete'"), "the cached page")
@@ -125,9 +126,8 @@ def test_grid_that_is_outdated_after_back_is_loaded_again_and_keeps_its_marks(vi
     visitor.fill(field("Your name"), "Dora")
     visitor.click("//td[contains(@aria-label, ' 09:00')]")
     visitor.wait_for("//*[@data-state][normalize-space()='Saved']")
-    event.call("PATCH", end="18:00")
 
-    leave_and_go_back(visitor, "//header//a")
+    leave_and_go_back(visitor, "//header//a", meanwhile=lambda: event.call("PATCH", end="18:00"))
 
     visitor.wait_for("//td[contains(@aria-label, ' 17:00')]")
     marks = visitor.evaluate("[...document.querySelectorAll('[name=free]:checked')].map(({ value }) => value)")

@@ -7,12 +7,12 @@ one is unloaded, and would run the next step on it.
 
 import json
 from collections.abc import Iterator
-from contextlib import AbstractContextManager, contextmanager, nullcontext
+from contextlib import AbstractContextManager, contextmanager, nullcontext, suppress
 from datetime import date
 from typing import Any, Protocol
 
 from playwright.sync_api import Error, Page
-from selenium.common import JavascriptException
+from selenium.common import JavascriptException, NoSuchFrameException, StaleElementReferenceException
 from selenium.webdriver import ActionChains, Keys, Remote
 from selenium.webdriver.common.by import By
 from selenium.webdriver.remote.webelement import WebElement
@@ -123,8 +123,8 @@ class SeleniumVisitor:
     def __init__(self, browser: Remote) -> None:
         self.browser = browser
         self.open, self.back = browser.get, browser.back
-        # A script fails if its page is unloaded while it runs.
-        self._wait = WebDriverWait(browser, TIMEOUT_MILLISECONDS / 1000, 0.1, [JavascriptException])
+        unload_errors = [JavascriptException, NoSuchFrameException]  # of a script whose page is unloaded while it runs
+        self._wait = WebDriverWait(browser, TIMEOUT_MILLISECONDS / 1000, 0.1, unload_errors)
 
     def reload(self) -> None:
         # WebDriver's command is a forced reload, after which Firefox restores no fields.
@@ -149,8 +149,14 @@ class SeleniumVisitor:
         return self._wait.until(is_visible, f"{xpath} is not visible")
 
     def click(self, xpath: str) -> None:
-        with self._follow(xpath) as element:
-            element.click()
+        def try_click() -> bool:
+            with suppress(StaleElementReferenceException):  # a grid builds its cells again when it is laid out
+                with self._follow(xpath) as element:
+                    element.click()
+                return True
+            return False
+
+        eventually(try_click, xpath)
 
     def confirm(self, xpath: str) -> None:
         with self._follow(xpath) as element:
