@@ -29,7 +29,7 @@ def test_login_returns_to_her_response(api_request, ann, dora, state, time_machi
     poll.advance_to(state, time_machine)
     browser = open_browser()
 
-    offer = re.search(r'Have an account\? <a href="([^"]+)">Log in</a>', browser.get(poll.path).text)
+    offer = re.search(r'Have an account\? <a [^>]*href="([^"]+)">Log in</a>', browser.get(poll.path).text)
     redirect = submit_form(browser, offer[1], token=dora)
 
     assert redirect["Location"] == poll.path
