@@ -404,6 +404,18 @@ def test_hour_that_she_clears_while_she_confirms_is_no_longer_hers(poll, phone, 
     assert query(poll) == []
 
 
+@pytest.mark.usefixtures("mark_all_day")
+def test_outdated_form_does_not_confirm_an_hour_that_she_has_cleared_since(poll, phone, book, query):
+    book(**at("09:00", "10:00"))
+    form = read_form(phone.get(poll.path))
+    phone.post(poll.path, form | {"free": form["free"][1:]})
+
+    phone.post(poll.path, form | {"claim": "1"})
+
+    poll.call("PUT", "/people/Dora", {"intervals": [{"day": "monday", "start": "09:00", "end": "18:00"}]})
+    assert query(poll) == []
+
+
 def test_her_save_in_an_all_day_poll_leaves_her_own_hours_in_their_time_zone(api_request, ann, phone, book, query):
     book(**at("14:00", "15:00"))
     poll = Poll(api_request, ann, end="18:00")
