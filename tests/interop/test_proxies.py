@@ -101,11 +101,14 @@ def test_a_change_is_not_hidden_by_a_cache(proxy: Proxy) -> None:
 
 
 def test_the_largest_requests_reach_the_service(proxy: Proxy) -> None:
+    """The calendar is not Ann's, because it would block her until it has been read."""
+    email = f"uploader-{uuid4().hex}@example.org"
+    proxy.request("POST", "/users", json={"email": email, "name": "Uma"})
     event = "BEGIN:VEVENT\r\nUID:{}\r\nDTSTART:20300107T100000Z\r\nDTEND:20300107T110000Z\r\nEND:VEVENT\r\n"
     events = "".join(event.format(f"{number}-{'x' * 500}") for number in range(5_000))
     calendar = f"BEGIN:VCALENDAR\r\nVERSION:2.0\r\nPRODID:-//test//EN\r\n{events}END:VCALENDAR\r\n"
     stored = proxy.request(
-        "PUT", f"/users/{ANN}/calendars/work", data=calendar, headers={"Content-Type": "text/calendar"}
+        "PUT", f"/users/{email}/calendars/work", data=calendar, headers={"Content-Type": "text/calendar"}
     )
     assert stored.status_code == 202, stored.text
 
