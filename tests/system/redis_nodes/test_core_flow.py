@@ -29,11 +29,11 @@ ALL: dict[str, Callable[[], Nodes]] = {
 def test_users_get_a_suggestion(kind: str) -> None:
     with ALL[kind]() as nodes, System(**nodes.env) as system:
         group = create_group(system)
+        assert_group_gets_its_meeting(system, group)
+
         path = f"{system.users}/users/{group[0]}/calendars/work"
         uploaded = requests.put(path, data=WEEKLY_MEETING_ICS, headers={"Content-Type": "text/calendar"}, timeout=30)
         assert uploaded.status_code == 202, uploaded.text
-
-        assert_group_gets_its_meeting(system, group)
         eventually(lambda: requests.get(path, timeout=30).json()["state"] == "ok", "a calendar that is read")
         assert is_healthy(system)
         assert not [
