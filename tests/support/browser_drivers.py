@@ -319,10 +319,14 @@ class CachingChromiumVisitor:
 
     def click(self, xpath: str) -> None:
         self.wait_for(xpath)
+        if self._call(_NAVIGATES_SCRIPT, xpath):  # by keyboard, because the update after a save can scroll the page
+            self._call("(element) => element.focus()", xpath)
+            with self._await_next_page():
+                self.page.keyboard.press("Enter")
+            return
         self._call("(element) => element.scrollIntoView({ block: 'center' })", xpath)
         box = self._call("(element) => element.getBoundingClientRect().toJSON()", xpath)
-        with self._await_next_page() if self._call(_NAVIGATES_SCRIPT, xpath) else nullcontext():
-            self.page.mouse.click(box["x"] + box["width"] / 2, box["y"] + box["height"] / 2)
+        self.page.mouse.click(box["x"] + box["width"] / 2, box["y"] + box["height"] / 2)
 
     def fill(self, xpath: str, text: str) -> None:
         self.wait_for(xpath)
