@@ -22,8 +22,8 @@ class CalendarsConfig(AppConfig):
 
         register(check_settings)
         # Twice, because a deletion may be killed after its last write, or take longer than the delay of a rewrite.
-        signals.user_deleting.connect(erase_from_disk)
-        signals.user_deleted.connect(erase_from_disk)
+        signals.user_deleting.connect(request_erasure)
+        signals.user_deleted.connect(request_erasure)
         signals.user_deleted.connect(on_user_deleted)
         signals.email_change_requested.connect(on_email_change_requested)
         signals.email_changing.connect(on_email_changing)
@@ -36,7 +36,7 @@ class CalendarsConfig(AppConfig):
 # The receivers import on first use, so that other management commands do not load the OAuth and iCalendar libraries.
 
 
-def erase_from_disk(**kwargs: Any) -> None:
+def request_erasure(**kwargs: Any) -> None:
     from user_service.contrib.calendars.erasure import request_rewrite  # noqa: PLC0415
 
     request_rewrite()
