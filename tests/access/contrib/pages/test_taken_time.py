@@ -148,7 +148,7 @@ def test_marked_day_is_taken_by_a_meeting_on_that_date_of_hers(api_request, ann,
     api_request("PATCH", f"/users/{DORA}", dora, {"timezone": "Asia/Tokyo"})
     poll = Poll(api_request, ann, dates=["2030-01-07", "2030-01-08"], start="00:00", end="24:00", duration=1440)
     save(phone, poll.path, free=["2030-01-07.24", "2030-01-08.24"])
-    book(**at("16:00", "17:00"))  # on 8 January in Tokyo
+    book(**at("16:00", "20:00"))  # on 8 January in Tokyo
 
     days = [{"start": f"2030-01-0{day}T00:00Z", "end": f"2030-01-0{day + 1}T00:00Z"} for day in (8, 7)]
     assert [put_slot(poll, **day).status_code for day in days] == [409, 200]

@@ -12,6 +12,8 @@ from user_service.contrib.events.models.times import Slot, hours_to_intervals
 # How far a participant's local day can reach beyond the window of an all-day event: the length of a day plus up to
 # 26 hours between UTC offsets, rounded up to whole days.
 _ALL_DAY_MARGIN = 3 * DAY_MINUTES
+# How much of a day that a user has ticked their other meetings have to fill, in total, to take that day.
+_TAKEN_DAY_MINUTES = 4 * 60
 
 
 def compute_missed_dates(event: Event, participant: Participant) -> set[date]:
@@ -64,6 +66,22 @@ def get_lookup_range(event: Event, start: int, end: int) -> tuple[int, int]:
     """Return the range of a participant's availability that matters for the event between `start` and `end`."""
     margin = _ALL_DAY_MARGIN if event.is_all_day else 0
     return start - margin, end + margin
+
+
+def compute_taken_days(
+    event: Event, participant: Participant, meetings: Intervals, tz: ZoneInfo, lookup_range: tuple[int, int]
+) -> Intervals:
+    """Return the days of an all-day event that these other meetings take from the owner of a response, who is in `tz`.
+
+    Any meeting takes its date from a week. A ticked date was chosen despite everyday meetings, so it needs four hours.
+    """
+    min_minutes = 1 if participant.is_user else _TAKEN_DAY_MINUTES
+    taken_dates = {
+        day
+        for day, bounds in iter_whole_days(tz, *lookup_range)
+        if sum(end - start for start, end in clip(meetings, *bounds)) >= min_minutes
+    }
+    return merge(bounds for day, bounds in iter_whole_days(event.tz, *lookup_range) if day in taken_dates)
 
 
 def get_free_days(
