@@ -1,5 +1,6 @@
 """The expected errors of user-service. Each is rendered as a problem document."""
 
+from collections.abc import Sequence
 from datetime import date
 from http import HTTPStatus
 
@@ -8,6 +9,7 @@ from rest_framework.exceptions import PermissionDenied
 
 from common.api.exceptions import APIProblem, Conflict, ServiceUnavailable, format_names
 from user_service.access.crypto import PREFIX as SECRET_PREFIX
+from user_service.access.models import Token
 from user_service.models import MAX_OVERRIDES
 
 
@@ -111,6 +113,20 @@ class UnknownToken(APIProblem):
             )
         else:
             super().__init__(f"There is no token {token_id} of {email}.")
+
+
+class TokenHasDescendants(Conflict):
+    """A revocation does not say what becomes of these tokens."""
+
+    default_code = "token-has-descendants"
+
+    def __init__(self, descendants: Sequence[Token]) -> None:
+        names = ", ".join(f"{token.name} ({token.id})" for token in descendants)
+        super().__init__(
+            f"Nothing was revoked, because this token has created others that are still valid: {names}. "
+            "If it has leaked, add descendants=end to the URL, which revokes them too. "
+            "If you only replace it, add descendants=keep."
+        )
 
 
 class TooManyTokens(Conflict):

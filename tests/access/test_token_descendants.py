@@ -9,7 +9,14 @@ from rest_framework.exceptions import AuthenticationFailed
 
 from tests.support.access import ANN, APIRequest
 from tests.support.commands import call, get_audit_lines
-from user_service.access.services.tokens import RECENT_ANCESTORS, issue_token, revoke_descendants, verify_token
+from tests.support.problems import assert_problem
+from user_service.access.services.tokens import (
+    RECENT_ANCESTORS,
+    issue_token,
+    revoke_descendants,
+    start_session,
+    verify_token,
+)
 from user_service.store import tokens, users
 
 
@@ -74,17 +81,82 @@ def test_revocation_spares_the_caller_and_what_it_made(ann: str, create_child, a
     new, stolen = create_child(ann), create_child(ann)
     made_by_new = create_child(new)
 
-    api_request("DELETE", f"/tokens/{get_id(ann)}", new)
+    api_request("DELETE", f"/tokens/{get_id(ann)}?descendants=end", new)
 
     assert are_valid(ann, stolen, new, made_by_new) == [False, False, True, True]
 
 
-def test_token_that_revokes_itself_keeps_its_successor(ann: str, create_child, are_valid, api_request) -> None:
+def test_rotation_asks_about_another_descendant(ann, create_child, are_valid, api_request):
+    script = api_request("POST", "/tokens", ann, {"name": "Nightly export"}).json()
     new = create_child(ann)
+    made_by_new, path = create_child(new), f"/tokens/{get_id(ann)}"
 
-    api_request("DELETE", f"/tokens/{get_id(ann)}", ann)
+    response = api_request("DELETE", path, new)
 
-    assert are_valid(ann, new) == [False, True]
+    assert_problem(response, 409, "Nothing was revoked", code="token-has-descendants")
+    assert f"still valid: Nightly export ({script['id']})." in response.json()["detail"]
+    assert are_valid(ann, script["token"]) == [True, True]
+    assert api_request("DELETE", f"{path}?descendants=keep", new).status_code == 204
+    assert are_valid(ann, script["token"], new, made_by_new) == [False, True, True, True]
+
+
+def test_rotation_does_not_ask_about_the_descendants_of_the_caller(ann, create_child, are_valid, api_request):
+    new = create_child(ann)
+    made_by_new = create_child(new)
+
+    assert api_request("DELETE", f"/tokens/{get_id(ann)}", new).status_code == 204
+    assert are_valid(ann, new, made_by_new) == [False, True, True]
+
+
+@pytest.mark.parametrize(("choice", "stay_valid"), [("keep", True), ("end", False)])
+def test_token_that_revokes_itself_must_choose(ann, create_child, are_valid, api_request, choice, stay_valid):
+    child = create_child(ann)
+    grandchild, path = create_child(child), f"/tokens/{get_id(ann)}"
+
+    response = api_request("DELETE", path, ann)
+
+    detail = assert_problem(response, 409, code="token-has-descendants")["detail"]
+    assert all(text in detail for text in (get_id(child), get_id(grandchild), f"descendants={choice}"))
+    assert api_request("DELETE", f"{path}?descendants={choice}", ann).status_code == 204
+    assert are_valid(ann, child, grandchild) == [False, stay_valid, stay_valid]
+
+
+def test_sessions_and_ended_tokens_do_not_count(ann, create_child, are_valid, api_request):
+    session = start_session(verify_token(ann), ann).secret
+    tokens.revoke(ANN, get_id(create_child(ann)))
+
+    assert api_request("DELETE", f"/tokens/{get_id(ann)}", ann).status_code == 204
+    assert are_valid(ann, session) == [False, False]
+
+
+def test_session_is_not_asked(ann, create_child, are_valid, api_request):
+    session = start_session(verify_token(ann), ann).secret
+    other, made_in_session = create_child(ann), create_child(session)
+
+    assert api_request("DELETE", f"/tokens/{get_id(ann)}", session).status_code == 204
+    assert are_valid(ann, other, made_in_session) == [False, False, True]
+
+
+def test_unrelated_token_can_keep_the_descendants(ann, create_child, create_token, are_valid, api_request):
+    child = create_child(ann)
+
+    assert api_request("DELETE", f"/tokens/{get_id(ann)}?descendants=keep", create_token(ANN)).status_code == 204
+    assert are_valid(ann, child) == [False, True]
+
+
+def test_ancestor_that_has_ended_is_a_404_and_no_question(ann, create_child, api_request):
+    path, new, _other = f"/tokens/{get_id(ann)}", create_child(ann), create_child(ann)
+    api_request("DELETE", f"{path}?descendants=keep", new)
+
+    assert_problem(api_request("DELETE", path, new), 404, code="unknown-token")
+
+
+def test_unknown_choice_revokes_nothing(ann, are_valid, api_request):
+    response = api_request("DELETE", f"/tokens/{get_id(ann)}?descendants=yes", ann)
+
+    assert_problem(response, 400)
+    assert "keep" in response.text
+    assert are_valid(ann) == [True]
 
 
 def test_repeated_revocation_of_a_rotated_token_ends_nothing(ann: str, create_child, are_valid, api_request) -> None:

@@ -25,6 +25,13 @@ ALL_SCOPES = tuple(scope.value for scope in Scope)
 DEFAULT_SCOPES = (Scope.SELF.value, Scope.FREEBUSY.value)
 
 
+class DescendantPolicy(StrEnum):
+    """What becomes of the tokens that a revoked token has created: a rotation keeps them, and a leak ends them."""
+
+    KEEP = "keep"
+    END = "end"
+
+
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Token:
     """An API token or a browser session. Its secret is never stored.

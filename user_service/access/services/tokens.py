@@ -14,10 +14,10 @@ from rest_framework.exceptions import AuthenticationFailed, Throttled
 from common import audit
 from common.api import authentication
 from user_service.access.crypto import generate_secret, hash_secret, is_well_formed
-from user_service.access.models import Caller, CallerProfile, IssuedToken, Token
+from user_service.access.models import Caller, CallerProfile, DescendantPolicy, IssuedToken, Token
 from user_service.access.services.scopes import reject_outsider
 from user_service.audit import identify_token, identify_user, look_up_user
-from user_service.exceptions import UnknownToken, UnknownUser
+from user_service.exceptions import TokenHasDescendants, UnknownToken, UnknownUser
 from user_service.models import User
 from user_service.store import tokens, users
 
@@ -137,10 +137,37 @@ def _create_token(*, days: int, max_expiry: datetime | None = None, **fields: An
     return IssuedToken(secret, token)
 
 
-def revoke_own_token(caller: Caller, token_id: str) -> None:
-    """Revoke a token or a session of the caller with its descendants, and write audit entries. Raise UnknownToken."""
-    for revoked_id in revoke_token(caller.email or "", token_id, caller):
+def revoke_own_token(caller: Caller, token_id: str, descendants: DescendantPolicy | None = None) -> None:
+    """Revoke a token or a session of the caller, and write audit entries.
+
+    Raises:
+        UnknownToken: The caller has no such token.
+        TokenHasDescendants: The request needs `descendants`, because it may be a rotation or the answer to a leak.
+    """
+    email, own = caller.email or "", caller.token
+    if descendants is None and own and not own.is_session and token_id in own.lineage:
+        _check_no_other_descendants(own, token_id)
+        descendants = DescendantPolicy.END  # also those that are created from now on
+
+    if descendants is DescendantPolicy.KEEP:
+        tokens.revoke(email, token_id)
+        _log_change("revoked", caller, caller.user_id, token_id)
+        return
+    spares_nothing = descendants is DescendantPolicy.END and token_id == caller.token_id
+    for revoked_id in revoke_token(email, token_id, None if spares_nothing else caller):
         _log_change("revoked", caller, caller.user_id, revoked_id)
+
+
+def _check_no_other_descendants(own: Token, token_id: str) -> None:
+    """Raise if the token has valid descendants. `own` and its descendants count only if it is that token."""
+    valid = [token for token in tokens.get_all(own.email) if not token.is_session]
+    if token_id not in {token.id for token in valid}:
+        raise UnknownToken(own.email, token_id)
+    others = select_descendants(valid, token_id)
+    if token_id != own.id:
+        others = [token for token in others if own.id not in token.lineage]
+    if others:
+        raise TokenHasDescendants(others)
 
 
 def revoke_token(email: str, token_id: str, caller: Caller | None = None) -> Iterator[str]:
