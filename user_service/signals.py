@@ -4,7 +4,7 @@ Deleting a user and changing an email take several writes. An interrupted attemp
 receivers of these signals must be idempotent.
 
 A reference to a user has an index if it can be looked up from that user, as their scheduled meetings can. Finding the
-other references, such as entries in the sharing lists of other users, takes a scan, which only commands perform.
+other references, such as entries in the sharing lists of other users, takes a scan.
 """
 
 from collections.abc import Iterable, Iterator, Sequence
@@ -24,14 +24,14 @@ class ProgressTracker(Protocol):
 # A caller who was verified by an OpenID provider has created their own user. Arguments: `caller`, `user`.
 user_signed_up = Signal()
 
-# A user is about to be deleted. Receivers remove the references that have an index. Argument: `user`.
+# The record of a user is about to be deleted, after the scan. Receivers delete what the user owns. Argument: `user`.
 user_deleting = Signal()
 
 # A user has been deleted. Arguments: `user`, and `calendars`, the stored records of their calendars.
 user_deleted = Signal()
 
-# A command is about to delete users. Receivers scan for the references that have no index. Arguments:
-# - `users`: the users by email. The value is None if the user has already been deleted.
+# Users are about to be deleted. Receivers scan for all references to them. Arguments:
+# - `users`: the users by email. The value is None if the email has no user.
 # - `track`: a ProgressTracker.
 # - `report`: call it with a user's email and the URL of each event that they organize and that continues without them.
 deletion_scan_requested = Signal()

@@ -18,6 +18,7 @@ from tests.benchmarks import (
     calendars,
     chart,
     commands,
+    deletion,
     documents,
     events,
     footprint,
@@ -171,7 +172,7 @@ def main() -> None:
     if options.picture:
         chart.draw(group_results, scaling_results, options.picture)
     console.print(tables.topologies_table(nodes.measure(seconds)))
-    for part in (footprint, growth, calendars, bookings, documents, commands):
+    for part in (footprint, growth, deletion, calendars, bookings, documents, commands):
         for line in part.measure():
             console.print(line)
 

@@ -1,35 +1,33 @@
 """Delete users. The user's own record goes last, so that repeating an interrupted deletion completes it."""
 
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from itertools import chain
+from typing import TypeVar
 
 from user_service import signals
+from user_service.access.models import Caller
+from user_service.exceptions import UnknownUser
 from user_service.models import User, decode_user
 from user_service.services.email_change import check_no_unfinished_change
-from user_service.services.sharing import edit_all_sharing_lists
+from user_service.services.sharing import remove_from_sharing_lists
 from user_service.services.users import Precondition
 from user_service.store import locks, tokens, users
 
+_Item = TypeVar("_Item")
 
-def delete_user(email: str, precondition: Precondition | None = None) -> User:
-    """Remove a user from their scheduled meetings, delete them with all that they own, and return the deleted user.
 
-    This scans nothing, so references that only a scan can find remain stored, such as entries in the sharing lists of
-    other users. They are hidden when they are read, until `remove_references` deletes them.
+def delete_user(caller: Caller, email: str, precondition: Precondition) -> None:
+    """Delete one user, in the same steps as the command `delete_user`.
 
     Raises:
         UnknownUser: There is no user with this email.
         UnfinishedEmailChange: The user also exists under another email.
     """
-
-    def prepare(user: User) -> None:
-        if precondition:
-            precondition(user)
-        check_no_unfinished_change(user)
-        signals.user_deleting.send(User, user=user)
-
-    deleted = users.delete(email, prepare)
-    signals.user_deleted.send(User, user=deleted.user, calendars=deleted.calendar_records)
-    return deleted.user
+    user = users.get(email)
+    precondition(user)
+    check_no_unfinished_change(user)
+    remove_references({email: user}, requested_by=caller.email)
+    delete_record(user)
 
 
 def get_users_to_delete(emails: Sequence[str]) -> dict[str, User | None]:
@@ -45,18 +43,46 @@ def get_users_to_delete(emails: Sequence[str]) -> dict[str, User | None]:
     return users_by_email
 
 
+def _track_silently(pages: Iterable[Sequence[_Item]], label: str, total: int | None = None) -> Iterator[_Item]:
+    return chain.from_iterable(pages)
+
+
 def remove_references(
-    users_by_email: Mapping[str, User | None], *, track: signals.ProgressTracker, report: Callable[[str, str], None]
+    users_by_email: Mapping[str, User | None],
+    *,
+    requested_by: str | None = None,
+    track: signals.ProgressTracker = _track_silently,
+    report: Callable[[str, str], None] = lambda _email, _url: None,
 ) -> None:
     """Before users are deleted, revoke their tokens, and scan all data for references to them.
 
-    An email without a user is removed too, because its user may have been deleted already. For `track` and `report`,
-    see the signal `deletion_scan_requested`.
+    An email without a user is removed too, such as a guest's. The user with the email `requested_by` keeps their tokens
+    until `delete_record`, so that they can repeat a request that fails. For `track` and `report`, see the signal
+    `deletion_scan_requested`.
     """
     existing_users = list(filter(None, users_by_email.values()))
     # First make sure that nobody adds references to data that has already been scanned.
     for user in existing_users:
-        tokens.revoke_all(user.email)
+        if user.email != requested_by:
+            tokens.revoke_all(user.email)
     locks.retire([(user.email, user.id) for user in existing_users])
     signals.deletion_scan_requested.send(User, users=users_by_email, track=track, report=report)
-    edit_all_sharing_lists(lambda sharing: sharing.without(users_by_email), track)
+    remove_from_sharing_lists(users_by_email, track)
+
+
+def delete_record(user: User) -> None:
+    """After `remove_references`, delete a user with all that they own.
+
+    Raises:
+        UnknownUser: Someone else was faster. The email may already have a new owner.
+        UnfinishedEmailChange: The user also exists under another email.
+    """
+
+    def prepare(stored: User) -> None:
+        if user.id and stored.id != user.id:
+            raise UnknownUser(user.email)
+        check_no_unfinished_change(stored)
+        signals.user_deleting.send(User, user=stored)
+
+    deleted = users.delete(user.email, prepare)
+    signals.user_deleted.send(User, user=deleted.user, calendars=deleted.calendar_records)

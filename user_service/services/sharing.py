@@ -1,6 +1,6 @@
 """Sharing settings, which decide who may see a user's availability."""
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Collection, Sequence
 from contextlib import suppress
 from dataclasses import replace
 from functools import partial
@@ -50,6 +50,14 @@ def edit_all_sharing_lists(edit: Callable[[Sharing], Sharing], track: ProgressTr
         if user.sharing and edit(user.sharing) != user.sharing:
             with suppress(UnknownUser):  # deleted since the page was read
                 users.transform(user.email, partial(_edit_list, edit))
+
+
+def remove_from_sharing_lists(emails: Collection[str], track: ProgressTracker) -> None:
+    """Remove these emails from the lists of all users. Unlike `edit_all_sharing_lists`, this loads only those users."""
+    remove = partial(_edit_list, lambda sharing: sharing.without(emails))
+    for owner_email in track(users.find_sharing_with(emails), "Sharing lists"):
+        with suppress(UnknownUser):  # deleted since the search
+            users.transform(owner_email, remove)
 
 
 def bind_to_current_users(sharing: Sharing) -> Sharing:

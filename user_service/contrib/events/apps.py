@@ -26,7 +26,7 @@ class EventsConfig(AppConfig):
         from user_service.contrib.events.upgrades import poll_index, reservations  # noqa: PLC0415  needs the settings
         from user_service.contrib.lib import worker  # noqa: PLC0415  needs the settings
 
-        signals.user_deleting.connect(users.remove_from_meetings)
+        signals.user_deleting.connect(users.delete_poll_index)
         signals.deletion_scan_requested.connect(users.remove_from_all_events)
         signals.email_changing.connect(users.change_email_in_meetings)
         signals.email_change_scan_requested.connect(users.change_email_in_all_events)

@@ -14,18 +14,18 @@ from user_service.audit import identify_user
 from user_service.exceptions import UnknownUser
 from user_service.management.inspection import Section
 from user_service.models import User
-from user_service.services.deletion import delete_user, get_users_to_delete, remove_references
+from user_service.services.deletion import delete_record, get_users_to_delete, remove_references
 from user_service.store.persistence import has_replicas, rewrite_append_only_files
 
 
 class Command(ServiceCommand):
-    """Like DELETE /users/{email}, for several users. It also scans for the references that have no index."""
+    """Like DELETE /users/{email}, for several users."""
 
     help = (
         "Delete users, with their availability, overrides, calendars, tokens and sessions.\n"
         "It scans all events and users, to remove them from meetings, polls and sharing lists. It prints the links of\n"
         "events that continue without their organizer. If it is interrupted, run it again.\n"
-        "An email that has no user is still removed from these places, which completes a DELETE /users/{email}.\n"
+        "An email that has no user is still removed from these places, such as the address of a guest.\n"
         "Finally, it makes Redis rewrite its append-only file, and warns if that fails.\n"
         "It first lists their upcoming meetings. On a terminal, it then prompts for confirmation.\n\n"
         "Exit codes: 0 if all are deleted, 1 if some do not exist (the others are deleted) or if you do not confirm,\n"
@@ -53,15 +53,13 @@ class Command(ServiceCommand):
         unknown = []
         with self.warn_if_interrupted("Some data may already be deleted. Run this command again to finish."):
             remove_references(users_by_email, track=self.track_pages, report=self._report_orphaned_event)
-            for email in emails:
-                try:
-                    deleted_user = delete_user(email)
-                except UnknownUser:
+            for email, user in users_by_email.items():
+                if user and self._delete(user):
+                    deleted.append(email)
+                    self.log_change("deleted", identify_user(user.id))
+                else:
                     unknown.append(email)
                     self.log_change("removed the references to an unknown user")
-                else:
-                    deleted.append(email)
-                    self.log_change("deleted", identify_user(deleted_user.id))
 
         if self.as_json:
             organized = [{"organizer": email, "url": url} for url, email in self.organizers_by_url.items()]
@@ -72,6 +70,14 @@ class Command(ServiceCommand):
         self._erase_from_disk()
         if unknown:
             raise CommandError(f"There is no user with the email {', '.join(unknown)}.")
+
+    def _delete(self, user: User) -> bool:
+        """Return False if someone else has just deleted the user."""
+        try:
+            delete_record(user)
+        except UnknownUser:
+            return False
+        return True
 
     def _report_meetings(self, users: Iterable[User]) -> list[dict[str, Any]]:
         """Print the upcoming meetings of the users, and return them as JSON objects."""

@@ -74,10 +74,20 @@ def test_booking_follows_its_creator_to_a_new_email(hiring, create_integration, 
     assert api_request("DELETE", PATH, renamed).status_code == 204
 
 
-def test_booking_of_a_deleted_user_is_left_to_administrators(hiring, sales, root, create_integration, api_request):
-    assert api_request("DELETE", f"/users/{HIRING}", root).status_code == 204
+@pytest.mark.parametrize("is_command", [False, True])
+def test_booking_of_a_deleted_user_becomes_open(hiring, sales, root, api_request, is_command):
+    if is_command:
+        assert call("delete_user", HIRING, "--yes").code == 0
+    else:
+        assert api_request("DELETE", f"/users/{HIRING}", root).status_code == 204
 
-    for token in (sales, create_integration(HIRING)):
-        assert_problem(api_request("PUT", PATH, token, DEMO), 403, TAKEN)
-    assert api_request("GET", PATH, root).json()["title"] == "Interview"
-    assert api_request("DELETE", PATH, root).status_code == 204
+    assert api_request("PUT", PATH, sales, INTERVIEW | hour(11)).status_code == 200
+    assert api_request("DELETE", PATH, sales).status_code == 204
+
+
+def test_deleting_an_attendee_does_not_open_a_booking(hiring, sales, root, api_request):
+    assert api_request("PUT", PATH, hiring, INTERVIEW | {"attendees": [ANN, BOB]}).status_code == 200
+
+    assert api_request("DELETE", f"/users/{BOB}", root).status_code == 204
+
+    assert_problem(api_request("DELETE", PATH, sales), 403, TAKEN)

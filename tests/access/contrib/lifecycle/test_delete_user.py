@@ -72,39 +72,54 @@ def test_organizer_is_notified_of_each_deletion(team: Team, receive_emails: Any)
         ]
 
 
-def test_command_leaves_neither_name_nor_email(team: Team, primaries: Primaries, receive_emails: Any) -> None:
+@both_ways
+def test_deletion_leaves_neither_name_nor_email(
+    team: Team, primaries: Primaries, receive_emails: Any, delete: Any
+) -> None:
     assert {key.partition(":")[0] for key in primaries.find(BOB_NAME)} == {"user", "event", "told"}
 
-    delete_by_command(team)
+    delete(team)
 
     assert primaries.find(BOB) == primaries.find(BOB_NAME) == []
     assert not any(BOB_NAME in f"{subject} {text}" for _, subject, text in receive_emails())
     assert team.get(f"/users/{CYD}/sharing")["people"] == [ROOT]
 
 
-def test_request_leaves_only_what_has_no_index_and_the_command_removes_that(team: Team, primaries: Primaries) -> None:
-    delete_by_request(team)
+@both_ways
+def test_key_of_a_poll_ends_with_its_organizer(team: Team, api_request: Any, delete: Any) -> None:
+    team.send("PATCH", team.only_organized, {"place": "Here"}, team.poll_key)
 
-    remaining = {key.rpartition(":")[2] for key in primaries.find(BOB) + primaries.find(BOB_NAME)}
-    assert remaining == {id_of(team.open_poll), id_of(team.declined), CYD}
-    assert call("delete_user", BOB, "--yes").code == 1
-    assert primaries.find(BOB) == primaries.find(BOB_NAME) == []
+    delete(team)
+
+    assert api_request("PATCH", team.only_organized, team.poll_key, {"place": "There"}).status_code == 403
 
 
-def test_command_after_a_request_removes_what_has_only_the_email(
+def test_entries_from_before_a_user_joined_do_not_admit_the_next_owner_of_the_email(
     team: Team, primaries: Primaries, api_request: Any, create_user: Any, create_token: Any
 ) -> None:
+    dee, eve = "dee@example.org", "eve@example.org"
+    team.send("PUT", f"/users/{ANN}/sharing", {"rule": "list", "people": [dee, eve]})
+    team.send("PUT", "/bookings/visit", {"title": "Visit", "attendees": [ANN], "invite": [dee], **at(15)})
+    create_user(dee)
+    assert api_request("GET", f"/users/{ANN}/availability", create_token(dee)).status_code == 200
+
+    team.send("DELETE", f"/users/{dee}")
+    assert api_request("DELETE", f"/users/{eve}", team.root).status_code == 404
+
+    assert primaries.find(dee) == []
+    for email, status in {dee: 404, eve: 200}.items():
+        create_user(email)
+        assert api_request("GET", f"/users/{ANN}/availability", create_token(email)).status_code == status
+
+
+def test_command_removes_an_address_that_has_no_user(team: Team, primaries: Primaries) -> None:
     dee = "dee@example.org"
     team.send("PUT", f"/users/{ANN}/sharing", {"rule": "list", "people": [dee]})
     team.send("PUT", "/bookings/visit", {"title": "Visit", "attendees": [ANN], "invite": [dee], **at(15)})
-    create_user(dee)
-    team.send("DELETE", f"/users/{dee}")
 
     assert call("delete_user", dee, "--yes").code == 1
 
     assert primaries.find(dee) == []
-    create_user(dee)
-    assert api_request("GET", f"/users/{ANN}/availability", create_token(dee)).status_code == 404
 
 
 def test_command_for_an_unknown_email_changes_nothing(team: Team, primaries: Primaries) -> None:
@@ -140,10 +155,12 @@ def test_cancellation_names_the_organizer_only_if_they_canceled(team: Team, rece
     ]
 
 
-def test_failed_precondition_changes_nothing(team: Team, api_request: Any) -> None:
+def test_failed_precondition_changes_nothing(team: Team, primaries: Primaries, api_request: Any) -> None:
+    before = read_comparable_data(primaries)
+
     assert api_request("DELETE", f"/users/{BOB}", team.root, **{"If-Match": '"old"'}).status_code == 412
 
-    assert team.get(team.api_booking)["attendees"] == [ANN, BOB]
+    assert read_comparable_data(primaries) == before
 
 
 @pytest.mark.quick

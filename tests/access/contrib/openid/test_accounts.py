@@ -12,13 +12,13 @@ from rest_framework.exceptions import AuthenticationFailed
 
 from tests.support import commands
 from tests.support.access import ANN, BOB, APIRequest
+from tests.support.commands import call
 from user_service.access.authentication import authenticate_token
 from user_service.access.models import Caller
 from user_service.access.services.tokens import start_session
 from user_service.contrib.openid.backends import authenticate_claims
 from user_service.contrib.openid.exceptions import AccountMismatch
 from user_service.contrib.openid.models import Claims
-from user_service.services.deletion import delete_user
 from user_service.store import keys, users
 
 NEW = "new@example.org"
@@ -134,7 +134,7 @@ def test_a_deleted_user_leaves_no_account(create_user: Callable[..., None]) -> N
     log_in(B, ANN)
     assert index() == {f"{account} {ANN}".encode() for account in (A, B)}
 
-    delete_user(ANN)
+    assert call("delete_user", ANN, "--yes").code == 0
 
     assert index() == set()
     assert log_in(OTHER_A, ANN).user_id == ""
