@@ -100,17 +100,17 @@ def test_open_page_follows_her_reservations(system, users, dora, token, open_dev
     wait_for_notice("doesn’t reserve")
 
 
-def test_she_confirms_the_hours_that_the_organizer_has_added(system, users, dora, token, open_device):
-    event, laptop = Event(system), open_device()
-    url, notice = event.link.replace(system.users, users.url), "Someone else has marked some of these hours"
+def test_organizer_renames_her_answer_and_gets_no_grid(system, users, dora, token, open_device):
+    event, laptop, organizer = Event(system), open_device(), open_device()
+    url = event.link.replace(system.users, users.url)
     mark_hour(laptop, url, token, "9 AM")
-    body = {"intervals": [{"date": str(DAY), "start": "09:00", "end": "11:00"}]}
-    path = f"{event.api}/people/Dora".replace(system.users, users.url)
-    requests.put(path, json=body, headers=auth_headers(event.key), timeout=30).raise_for_status()
-    laptop.open(url)
-    laptop.wait_for(f"//p[contains(., '{notice}')]")
+    organizer.open(f"{url}#{event.key}")
+    organizer.wait_for("//*[@id='edit-poll']")
+    organizer.open(f"{url}?person=Dora")
+    organizer.wait_for("//p[contains(., 'Only Dora can change these hours')]")
 
-    laptop.click(button("This is my answer"))
+    organizer.fill(field("Name"), "Dora M.")
+    organizer.click(button("Rename"))
 
-    eventually(lambda: notice not in laptop.evaluate("document.body.textContent"), "the notice to go")
-    assert event.hours("Dora") == ["09:00-11:00"]
+    organizer.wait_for("//p[contains(., 'Only Dora M. can change these hours')]")
+    assert event.hours("Dora M.") == ["09:00-10:00"]

@@ -161,12 +161,12 @@ def test_organizer_who_saves_untouched_hours_answers_added_hours_for_a_guest(new
     assert seen_hours == stored.event.poll.hours
 
 
-def test_program_of_the_organizer_clears_her_hours_with_a_form_without_cells(poll, ann, reserved):
+def test_program_of_the_organizer_cannot_clear_her_hours_with_a_form_without_cells(poll, ann, reserved):
     poll.schedule()
 
     open_browser(token=ann).post(f"{poll.path}?person=Dora", {"name": "Dora", "before": "Dora", "timezone": "UTC"})
 
-    assert reserved() == []
+    assert reserved() == ["01-07T09:00"]
 
 
 def test_program_with_her_token_adds_a_guest_beside_her(poll, dora):
@@ -228,7 +228,6 @@ def test_unmarked_hours_do_not_free_her_second_response(poll, root, reserved):
     [
         pytest.param([("DELETE", "/people/Dora")], id="removal"),
         pytest.param([("POST", "/people/Dora/key")], id="new link"),
-        pytest.param([("PUT", "/people/Dora", {"intervals": []})], id="unmarked"),
         pytest.param([("DELETE", "/slot")], id="reopening"),
         pytest.param([("DELETE", "")], id="deletion"),
     ],

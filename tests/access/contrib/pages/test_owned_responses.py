@@ -111,8 +111,8 @@ def test_organizer_keeps_her_response_beside_one_that_has_her_key(poll, ann):
     assert read_form(save(browser, poll.path, free=NINE))["before"] == ["Ann"]
 
 
-def test_edit_by_the_organizer_locks_no_user_out(poll, ann, dora, can_save):
-    save(open_browser(token=ann), f"{poll.path}?person=Dora", free=NINE)
+def test_rename_by_the_organizer_locks_no_user_out(poll, ann, dora, can_save):
+    save(open_browser(token=ann), f"{poll.path}?person=Dora", name="DORA")
 
     assert can_save(dora)
 
@@ -124,14 +124,14 @@ def test_login_keeps_the_response_when_the_laptop_uses_the_week_for_a_while(poll
     assert can_save(dora)
 
 
-def test_week_of_another_user_takes_the_response_from_the_login(api_request, poll, dora, bob, can_save):
+def test_week_of_another_user_cannot_take_the_response_from_the_login(api_request, poll, dora, bob, can_save):
     key = api_request("POST", f"/events/{poll.id}/people/Dora/key", poll.key).json()["key"]
-    browser = open_browser(key, token=bob)
+    form = {"name": "Dora", "before": "Dora", "timezone": "UTC", "confirmed_week": BOB}
 
-    save(browser, poll.path, confirmed_week=BOB)
-    assert not can_save(dora)
-    save(browser, poll.path, free=TEN)
-    assert [can_save(secret) for secret in (dora, key, bob)] == [False, False, True]
+    response = open_browser(key, token=bob).post(poll.path, form)
+
+    assert response.status_code == 403
+    assert [can_save(secret) for secret in (dora, key, bob)] == [True, False, False]
 
 
 def test_taken_name_leads_to_the_login(poll, phone):

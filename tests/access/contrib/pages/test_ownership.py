@@ -195,14 +195,12 @@ def test_intervals_with_her_token_are_those_of_a_guest(api_request, poll, dora, 
     assert (get_owner(poll), can_read(key)) == (None, True)
 
 
-@pytest.mark.parametrize("sender", ["her login", "the organizer", "the key"])
-def test_hours_that_replace_a_week_keep_its_user_and_end_an_unneeded_key(api_request, poll, dora, can_read, sender):
+def test_hours_that_replace_a_week_keep_its_user_and_end_its_key(api_request, poll, dora, can_read):
     key = api_request("PUT", f"/events/{poll.id}/people/Dora", dora, {"email": DORA}).json()["key"]
-    secret = {"her login": dora, "the organizer": poll.key, "the key": key}[sender]
 
-    poll.call("PUT", "/people/Dora", {"name": "Dee", **HOURS}, secret)
+    poll.call("PUT", "/people/Dora", {"name": "Dee", **HOURS}, dora)
 
-    assert (get_owner(poll, "Dee"), can_read(key, "Dee")) == (DORA, sender == "the key")
+    assert (get_owner(poll, "Dee"), can_read(key, "Dee")) == (DORA, False)
 
 
 def test_hours_that_replace_a_week_are_those_of_a_guest_with_open_access(poll, dora, settings, can_read):
@@ -248,7 +246,9 @@ def test_presumed_owner_of_an_earlier_release_is_a_real_one_and_her_key_still_wo
     )
     store.update(poll.id, lambda old: old.with_participant("Dora", stored))
 
-    save(open_browser(LAPTOP, token=bob), poll.path, name="Bob", sure="renamed", claim="1")
+    claim = {"name": "Bob", "before": "Dora", "timezone": "UTC", "free": NINE, "sure": "renamed", "claim": "1"}
+
+    open_browser(LAPTOP, token=bob).post(poll.path, claim)
 
     assert (get_owner(poll, "Bob"), can_read(LAPTOP, "Bob")) == (DORA, True)
 

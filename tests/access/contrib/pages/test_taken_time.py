@@ -2,11 +2,13 @@
 
 import json
 from concurrent.futures import ThreadPoolExecutor
+from dataclasses import replace
 from threading import Barrier
 
 import pytest
 from cryptography.fernet import Fernet
 
+from common.domain import week
 from common.domain.timezones import from_epoch_minutes
 from tests.support import commands
 from tests.support.access import ANN
@@ -15,13 +17,13 @@ from tests.support.page_polls import SLOT, Poll, open_browser, press, read_text,
 from tests.support.pages import read_form
 from tests.support.unread_time import CUT_OFF
 from user_service.access.models import Scope
+from user_service.contrib.events import store
 from user_service.contrib.events.services.reservations import get_user_reservations, hold_reservations
 from user_service.store import users
 
 DORA = "dora@example.org"
 MORNING = [{"day": "monday", "start": "09:00", "end": "12:00"}]
 SERIES = {"repeat": "weekly", "until": "2030-01-21"}
-ADDED = "Someone else has marked some of these hours for you"
 UNRESERVED = "This poll doesn’t reserve your time on"
 
 both_responses = pytest.mark.parametrize("response", ["marks", "week"])
@@ -266,14 +268,15 @@ def test_new_time_zone_of_a_series_reserves_no_time_twice(create_poll, book):
 
 @both_responses
 def test_response_to_a_scheduled_poll_reserves_no_time_twice(poll, create_token, book, response):
-    poll.call("PUT", "/people/Dora", {"intervals": []})
+    admin = create_token(ANN, Scope.WRITE_USERS)
+    poll.call("PUT", "/people/Dora", {"intervals": []}, admin)
     book(**at("09:00", "10:00", "01-14"))
     poll.schedule(**SERIES, if_free=False)
 
     if response == "week":
-        poll.call("PUT", "/people/Zed", {"email": DORA}, create_token(ANN, Scope.WRITE_USERS))
+        poll.call("PUT", "/people/Zed", {"email": DORA}, admin)
     else:
-        poll.call("PUT", "/people/Dora", {"intervals": MORNING})
+        poll.call("PUT", "/people/Dora", {"intervals": MORNING}, admin)
 
     assert get_reserved(poll) == ["07 09:00-10:00", "21 09:00-10:00"]
 
@@ -325,31 +328,37 @@ def test_responses_are_the_same_whatever_she_does_outside_her_response(poll, boo
     assert [status for status, _ in before[1]] == [409, 409]
 
 
-# Hours that someone else marks for her
+# Hours that 2.0 let someone else mark for her
 
 
 @pytest.fixture
-def mark_all_day(poll):
-    """Ann extends the poll until 18:00, and marks all of it in Dora's response."""
+def added_hours(poll):
+    """Ann has extended the poll until 18:00, and marked all of it in Dora's answer."""
     poll.call("PATCH", "", {"end": "18:00", "required_people": ["Dora"]})
-    poll.call("PUT", "/people/Dora", {"intervals": [{"day": "monday", "start": "09:00", "end": "18:00"}]})
+
+    def edit(aggregate):
+        own = aggregate.get_participant("Dora")
+        hours = {"monday": week.day_from_range(9 * 4, 18 * 4)}
+        added = replace(own, hours=hours, shown_hours={}, own_hours=own.hours, own_timezone=own.timezone)
+        return aggregate.with_participant("Dora", added)
+
+    store.update(poll.id, edit)
 
 
-@both_responses
-@pytest.mark.usefixtures("mark_all_day")
-def test_organizer_cannot_read_her_meetings_by_marking_hours_for_her(poll, book, put_slot, query):
+@pytest.mark.usefixtures("added_hours")
+def test_added_hours_reveal_none_of_her_meetings(poll, book, put_slot, query):
     book()
     book("private", **at("14:00", "15:00"))
-    poll.call("PUT", "/people/Dora", {"intervals": [{"day": "monday", "start": "09:00", "end": "17:00"}]})
+    poll.call("PUT", "/people/Dora", {"name": "Dora"})
 
-    assert query(poll) == ["07 09:00-10:00", "07 17:00-18:00"]
+    assert query(poll) == ["07 09:00-10:00"]
     assert put_slot(poll).status_code == 409
     assert put_slot(poll, **at("14:00", "15:00")).status_code == 200
     assert get_reserved(poll) == []
 
 
-@pytest.mark.usefixtures("mark_all_day")
-def test_hours_that_the_organizer_has_added_are_reserved_only_on_request(poll, phone):
+@pytest.mark.usefixtures("added_hours")
+def test_added_hours_are_reserved_only_on_request(poll, phone):
     poll.schedule(**at("10:30", "11:30"))
     assert get_reserved(poll) == ["07 10:30-11:00"]
     assert "This poll reserves only part of the meeting for you" in read_text(phone.get(poll.path))
@@ -358,124 +367,14 @@ def test_hours_that_the_organizer_has_added_are_reserved_only_on_request(poll, p
     assert get_reserved(poll) == ["07 10:30-11:30"]
 
 
-def autosave(browser, poll, form, *, marked=(), cleared=()):
-    """An autosave names only the changed cells."""
-    response = browser.post(poll.path, form | {"by_itself": "1", "shown": " ".join(cleared), "free": list(marked)})
-    assert response.status_code == 302
-
-
-@pytest.mark.usefixtures("mark_all_day")
-def test_added_hours_become_hers_when_she_marks_them(poll, phone, book, query):
+@pytest.mark.usefixtures("added_hours")
+def test_added_hours_become_hers_when_she_saves(poll, phone, book, query):
     book(**at("14:00", "15:00"))
-    book("private", **at("16:00", "17:00"))
-
-    autosave(phone, poll, read_form(phone.get(poll.path)), marked=["monday.14", "monday.15"])
-
-    assert query(poll) == ["07 14:00-15:00"]
-    poll.schedule(**at("15:00", "16:00"))
-    assert get_reserved(poll) == ["07 15:00-16:00"]
-
-
-@pytest.mark.usefixtures("mark_all_day")
-def test_she_confirms_the_added_hours_that_her_form_has(poll, phone, book, query):
-    book(**at("14:00", "15:00"))
-    book("private", **at("16:00", "17:00"))
-    poll.call("PATCH", "", {"end": "16:00"})
-    page = phone.get(poll.path)
-    assert ADDED in read_text(page)
-    assert ADDED not in read_text(open_browser(poll.key).get(f"{poll.path}?person=Dora"))
-
-    page = phone.post(poll.path, read_form(page) | {"claim": "1"}, follow=True)
-
-    assert ADDED not in read_text(page)
-    poll.call("PATCH", "", {"end": "18:00"})
-    assert query(poll) == ["07 14:00-15:00"]
-    assert ADDED in read_text(phone.get(poll.path))
-
-
-@pytest.mark.usefixtures("mark_all_day")
-def test_hour_that_she_clears_while_she_confirms_is_no_longer_hers(poll, phone, book, query):
-    book(**at("09:00", "10:00"))
-    form = read_form(phone.get(poll.path))
-
-    phone.post(poll.path, form | {"claim": "1", "free": form["free"][1:]})
-
-    poll.call("PUT", "/people/Dora", {"intervals": [{"day": "monday", "start": "09:00", "end": "18:00"}]})
-    assert query(poll) == []
-
-
-@pytest.mark.usefixtures("mark_all_day")
-def test_outdated_form_does_not_confirm_an_hour_that_she_has_cleared_since(poll, phone, book, query):
-    book(**at("09:00", "10:00"))
-    form = read_form(phone.get(poll.path))
-    phone.post(poll.path, form | {"free": form["free"][1:]})
-
-    phone.post(poll.path, form | {"claim": "1"})
-
-    poll.call("PUT", "/people/Dora", {"intervals": [{"day": "monday", "start": "09:00", "end": "18:00"}]})
-    assert query(poll) == []
-
-
-def test_her_save_in_an_all_day_poll_leaves_her_own_hours_in_their_time_zone(api_request, ann, phone, book, query):
-    book(**at("14:00", "15:00"))
-    poll = Poll(api_request, ann, end="18:00")
-    save(phone, poll.path, free=["2030-01-07.09", "2030-01-07.10"])
-    intervals = [{"date": "2030-01-07", "start": "04:00", "end": "13:00"}]
-    poll.call("PUT", "/people/Dora", {"intervals": intervals, "timezone": "America/New_York"})
-    poll.call("PATCH", "", {"start": "00:00", "end": "24:00", "duration": 1440, "required_people": ["Dora"]})
+    assert "This is my answer" not in read_text(phone.get(poll.path))
 
     save(phone, poll.path)
 
-    poll.call("PATCH", "", {"start": "09:00", "end": "18:00", "duration": 60})
-    assert query(poll) == []
-
-
-@pytest.mark.usefixtures("mark_all_day")
-def test_added_hours_become_hers_when_she_sends_them(api_request, poll, dora, book, query):
-    book(**at("14:00", "15:00"))
-    body = {"intervals": [{"day": "monday", "start": "09:00", "end": "18:00"}]}
-
-    assert api_request("PUT", f"/events/{poll.id}/people/Dora", dora, body).status_code == 200
-
     assert query(poll) == ["07 14:00-15:00"]
-
-
-@pytest.mark.usefixtures("mark_all_day")
-def test_saving_her_grid_does_not_make_the_added_hours_hers(poll, phone, book, query):
-    """They may be in a week of the grid that she has not opened."""
-    book(**at("14:00", "15:00"))
-
-    save(phone, poll.path)
-
-    assert query(poll) == []
-
-
-@pytest.mark.usefixtures("mark_all_day")
-@pytest.mark.parametrize(("end_at_load", "end_at_save"), [("11:00", "18:00"), ("18:00", "11:00"), ("18:00", "18:00")])
-def test_her_autosave_neither_adopts_nor_drops_the_added_hours(poll, phone, book, query, end_at_load, end_at_save):
-    book(**at("14:00", "15:00"))
-    poll.call("PATCH", "", {"end": end_at_load})
-    form = read_form(phone.get(poll.path))
-    poll.call("PATCH", "", {"end": end_at_save})
-
-    autosave(phone, poll, form, cleared=["monday.09"])
-
-    poll.call("PATCH", "", {"end": "18:00"})
-    assert query(poll) == ["07 09:00-10:00"]
-
-
-@pytest.mark.parametrize("response", ["week"])
-def test_hours_that_are_marked_with_the_key_of_her_response_do_not_become_hers(api_request, poll, book, query):
-    """The organizer can get that key with *New link*."""
-    book(**at("14:00", "15:00"))
-    key = api_request("POST", f"/events/{poll.id}/people/Dora/key", poll.key).json()["key"]
-    poll.call("PATCH", "", {"end": "18:00", "required_people": ["Dora"]})
-    poll.call("PUT", "/people/Dora", {"intervals": [{"day": "monday", "start": "09:00", "end": "14:00"}]}, key)
-    browser = open_browser(key)
-
-    autosave(browser, poll, read_form(browser.get(poll.path)), marked=["monday.14"])
-
-    assert query(poll) == ["07 15:00-18:00"]
 
 
 # Undoing a decline

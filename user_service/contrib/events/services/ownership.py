@@ -5,13 +5,13 @@ from dataclasses import replace
 from django.conf import settings
 
 from common.web.i18n import get_language_tag
-from user_service.access.models import Caller
+from user_service.access.models import Caller, Scope
 from user_service.contrib.events.identifiers import build_keyless_digest, generate_key, hash_key
-from user_service.contrib.events.models import Event, EventAggregate, Owner, Participant, ResponseInput
+from user_service.contrib.events.models import Event, EventAggregate, Owner, Participant
 from user_service.contrib.events.permissions import Credentials
-from user_service.contrib.events.services.double_booking import sees_all_meetings
 from user_service.contrib.events.services.meetings import get_logged_in_user
-from user_service.models import User
+from user_service.models import SharingRule, User, decode_user
+from user_service.services.sharing import get_sharing_or_default
 from user_service.store import users
 
 
@@ -58,33 +58,31 @@ def give_to_user(event: Event, participant: Participant, user: User, credentials
     return replace(participant.with_owner(Owner(user_id, user.email)), key_digest=key_digest, language=language)
 
 
-def keep_user_of_week(event: Event, participant: Participant, credentials: Credentials) -> Participant:
-    """Prepare a week for the hours that replace it. Its key ends, unless the sender needs it to save them again."""
+def keep_user_of_week(event: Event, participant: Participant) -> Participant:
+    """Prepare a week for the hours that replace it. Its key ends, unless it is the organizer's."""
     if settings.IS_OPEN:  # anyone can have chosen that week
         return participant.with_owner(None)
     participant = participant.with_owner(participant.owner)
-    if credentials.matches_key(participant.key_digest) or event.has_organizer_key(participant):
+    if event.has_organizer_key(participant):
         return participant
     return replace(participant, key_digest=_build_unmatched_digest())
 
 
-def with_own_hours(
-    aggregate: EventAggregate, old: Participant, new: Participant, response: ResponseInput, credentials: Credentials
-) -> Participant:
-    """Remember which hours the owner has offered, as long as the response also has those of someone else."""
-    if new.is_user or new.owner is None:
-        return new
-    is_owner = sees_all_meetings(credentials, new.owner)
-    if is_owner and response.own_hours is not None:
-        timezone = old.own_timezone if aggregate.event.is_all_day else new.timezone  # a grid of days converts nothing
-        if (response.own_hours, timezone) != (new.hours, new.timezone):
-            return replace(new, own_hours=response.own_hours, own_timezone=timezone)
-    if old.owner != new.owner or is_owner or is_organizers_own(aggregate, new):
-        return replace(new, own_hours={}, own_timezone="")
-    if old.own_timezone or (old.hours, old.timezone) == (new.hours, new.timezone):
-        return new
-    hours, timezone = old.resolve_seen_hours(aggregate.event.get_poll()) if old.is_user else (old.hours, old.timezone)
-    return replace(new, own_hours=hours, own_timezone=timezone)
+def is_locked(participant: Participant, caller: Caller | None) -> bool:
+    """Return whether this is another user's answer. Whoever changes its hours could read her meetings in them.
+
+    No key unlocks it, because the organizer can get every key. `users:write` does, unless she shares with nobody.
+    """
+    owner = participant.owner
+    if settings.IS_OPEN or not (owner and owner.email) or (caller and caller.is_self(owner.email)):
+        return False
+    [record] = users.get_records([owner.email])
+    user = decode_user(owner.email, record) if record else None
+    if user is None or user.id != owner.id:  # she was deleted
+        return False
+    if caller is None or not caller.has_scope(Scope.WRITE_USERS):
+        return True
+    return not caller.sees_all and get_sharing_or_default(user).rule == SharingRule.NOBODY
 
 
 def give_to_key(participant: Participant, key: str) -> Participant:
