@@ -154,7 +154,7 @@ def _get_calendars(emails: Sequence[str], dry_run_state: DryRunState | None) -> 
 
 def _get_contents(calendars: Mapping[str, Calendar]) -> CalendarsByName:
     return {
-        name: PushedCalendar(calendar.pushed_intervals or calendar.busy, calendar.tentative)
+        name: PushedCalendar(calendar.get_pushed_intervals(), calendar.tentative)
         if calendar.kind == CalendarKind.BUSY
         else None
         for name, calendar in calendars.items()

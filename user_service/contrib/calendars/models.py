@@ -11,7 +11,7 @@ from typing import Any, NamedTuple, Self, TypedDict
 
 import orjson
 
-from common.domain.intervals import Interval, Intervals, merge, pack, unpack
+from common.domain.intervals import FOREVER, Interval, Intervals, merge, pack, unpack
 from common.domain.timezones import DAY_MINUTES, get_timezone
 from user_service.contrib.calendars import pushed
 from user_service.contrib.calendars.appointments import pack_appointments, unpack_appointments
@@ -249,7 +249,7 @@ class Calendar:
         covers: The interval for which the busy times are known.
         pushed_intervals: What `busy` is resolved from, if it was pushed with dates. Otherwise empty.
         packed_appointments: Use `get_appointments` and `with_busy`. Empty if the source has only merged busy time. None
-            if the busy time was pushed, or if the last sync was that of a release that does not store appointments.
+            if the last sync or push was that of a release that does not store appointments.
         unread_events: The number of events that could not be parsed completely.
         missing_as_of: The values of `SyncState.missing_as_of`. Unlike `missing` and the sync state, they stay with the
             busy times when the calendar is replaced.
@@ -358,11 +358,18 @@ class Calendar:
     def with_busy(self, busy: Intervals, appointments: Iterable[Interval]) -> Self:
         return replace(self, busy=busy, packed_appointments=pack_appointments(appointments, busy))
 
+    def get_pushed_intervals(self) -> pushed.PushedIntervals:
+        """Return the intervals from which a push would build this calendar again."""
+        return self.pushed_intervals or self.get_appointments([(0, FOREVER)]) or self.busy
+
     def in_timezone(self, timezone: str) -> Self:
         """Return the calendar with its pushed dates resolved for a user in this time zone."""
         if not self.pushed_intervals:
             return self
-        return replace(self, busy=merge(pushed.resolve(self.pushed_intervals, get_timezone(timezone))))
+        intervals = pushed.resolve(self.pushed_intervals, get_timezone(timezone))
+        if self.packed_appointments is None:  # releases up to 2.0 have merged the intervals
+            return replace(self, busy=merge(intervals))
+        return self.with_busy(merge(intervals), intervals)
 
     def with_file(self, file: bytes) -> Self:
         return replace(self, cached_content=zlib.compress(file))
@@ -379,10 +386,13 @@ class Calendar:
         record = {key: getattr(self, attribute) for attribute, key in _RECORD_KEYS.items()}
         record["busy"] = pack(self.busy)
         record["missing"] = [{"name": missing.name, "reason": missing.reason} for missing in self.missing]
+        checksum = _compute_sync_checksum(record)
         if self.packed_appointments is not None:
-            record["appointments"] = _compute_sync_checksum(record), self.packed_appointments
+            # When 2.0 moves pushed dates to another time zone, it would take `appointments` along unchanged.
+            key = "dated_appointments" if self.pushed_intervals else "appointments"
+            record[key] = checksum, self.packed_appointments
         if self.pushed_intervals:
-            record["pushed"] = _compute_sync_checksum(record), self.pushed_intervals
+            record["pushed"] = checksum, self.pushed_intervals
         if self.missing_as_of:
             record["missing_as_of"] = self.as_of, self.missing_as_of
         if self.alert:
@@ -401,11 +411,13 @@ class Calendar:
         if sync_cache:
             stored.update(orjson.loads(sync_cache))
         values = {attribute: stored.pop(key) for attribute, key in _RECORD_KEYS.items() if key in stored}
-        checksum, packed_appointments = stored.pop("appointments", (None, None))
-        if checksum is not None and checksum == _compute_sync_checksum(values):
-            values["packed_appointments"] = packed_appointments
+        current_checksum = _compute_sync_checksum(values)
+        for key in ("appointments", "dated_appointments"):
+            checksum, packed_appointments = stored.pop(key, (None, None))
+            if checksum == current_checksum:
+                values["packed_appointments"] = packed_appointments
         checksum, pairs = stored.pop("pushed", (None, ()))
-        if pairs and checksum == _compute_sync_checksum(values):  # 1.26 keeps the key when it stores another push
+        if checksum == current_checksum:  # 1.26 keeps the key when it stores another push
             values["pushed_intervals"] = tuple((_decode_boundary(start), _decode_boundary(end)) for start, end in pairs)
         as_of, missing_as_of = stored.pop("missing_as_of", (None, ()))
         if as_of == values["as_of"]:  # 1.26 keeps the key when it syncs the account

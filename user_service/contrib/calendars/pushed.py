@@ -4,7 +4,7 @@ from collections.abc import Iterable
 from datetime import date
 from zoneinfo import ZoneInfo
 
-from common.domain.intervals import Interval, merge
+from common.domain.intervals import Interval
 from common.domain.timezones import get_day_bounds
 
 # The start or end of an interval: minutes since the epoch, or a date.
@@ -18,14 +18,14 @@ def has_dates(intervals: Iterable[PushedInterval]) -> bool:
 
 
 def normalize(intervals: Iterable[PushedInterval]) -> PushedIntervals:
-    """Return the merged intervals without a date, followed by the distinct ones that have one."""
-    timed, dated = [], set()
+    """Return the intervals in a fixed order: those without a date come first. Each is an appointment."""
+    timed, dated = [], []
     for start, end in intervals:
         if isinstance(start, int) and isinstance(end, int):
             timed.append((start, end))
         else:
-            dated.add((start, end))
-    return *merge(timed), *sorted(dated, key=str)
+            dated.append((start, end))
+    return *sorted(timed), *sorted(dated, key=str)
 
 
 def resolve(intervals: Iterable[PushedInterval], tz: ZoneInfo) -> list[Interval]:

@@ -208,3 +208,15 @@ def test_invalid_dates_are_rejected(client, tmp_path, pair):
     result = run_import(tmp_path, LINE | {"calendars": {"away": {"intervals": [pair]}}})
 
     assert (result.code, "Either can also be a date." in result.err) == (1, True)
+
+
+@pytest.mark.usefixtures("ann")
+def test_appointments_that_touch_stay_apart_in_an_export_and_an_import(client, tmp_path):
+    push(client, "work", MEETING, {"start": MEETING["end"], "end": "2030-01-07T10:30:00Z"})
+    calendars = {"work": {"intervals": [[NINE, TEN], [TEN, TEN + 30]]}}
+    assert json.loads(call("export_users").out)["calendars"] == calendars
+    client.delete(f"/users/{ANN}/calendars/work")
+
+    assert run_import(tmp_path, LINE | {"calendars": calendars}).code == 0
+
+    assert json.loads(call("export_users").out)["calendars"] == calendars

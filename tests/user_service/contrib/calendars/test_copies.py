@@ -73,9 +73,9 @@ def upload(client: APIClient, *components: str, name: str = "work") -> None:
     sync_due()
 
 
-def push(client: APIClient, times: str) -> None:
-    start, end = (bound.isoformat() for bound in to_datetimes(times))
-    body = {"kind": "busy", "intervals": [{"start": start, "end": end}]}
+def push(client: APIClient, *times: str, more: Sequence[dict[str, str]] = ()) -> None:
+    intervals = [{"start": start.isoformat(), "end": end.isoformat()} for start, end in map(to_datetimes, times)]
+    body = {"kind": "busy", "intervals": [*intervals, *more]}
     assert put(client, f"{CALENDARS}/pushed", body).status_code in (200, 201)
 
 
@@ -135,6 +135,46 @@ def test_only_an_appointment_with_the_meetings_times_is_its_copy(
     upload(client, *map(vevent, appointments))
 
     assert query(client) == expected
+
+
+FEBRUARY = {"start": "2030-02-11", "end": "2030-02-12"}
+
+
+@pytest.mark.usefixtures("booked")
+@pytest.mark.parametrize("more", [[], [FEBRUARY]], ids=["times", "times and dates"])
+@pytest.mark.parametrize(("appointments", "expected"), [*CASES.values(), ([COPY, COPY], [COPY])], ids=[*CASES, "two"])
+def test_pushed_intervals_are_appointments(client, appointments, expected, more):
+    push(client, *appointments, more=more)
+
+    assert query(client) == expected
+
+
+def move_to(client, timezone):
+    assert client.patch(f"/users/{ANN}", {"timezone": timezone}, format="json").status_code == 200
+    sync_due()
+
+
+@pytest.mark.usefixtures("booked")
+def test_pushed_half_day_stays_a_conflict_in_another_time_zone(client):
+    push(client, more=[{"start": DAY, "end": f"{DAY}T12:00:00Z"}])
+
+    move_to(client, "America/New_York")
+
+    assert query(client) == ["05:00/12:00"]
+
+
+@pytest.mark.usefixtures("booked")
+def test_time_that_release_2_0_has_merged_does_not_become_an_appointment(client):
+    push(client, "09:00/11:00", more=[FEBRUARY])
+    redis = django_redis.get_redis_connection()
+    record = json.loads(redis.hget(keys.calendars(ANN), "pushed"))
+    assert "appointments" not in record, "2.0 would keep them when it moves the dates"
+    del record["dated_appointments"]
+    redis.hset(keys.calendars(ANN), "pushed", json.dumps(record))
+
+    move_to(client, "America/New_York")
+
+    assert query(client) == ["09:00/10:00"]
 
 
 def upload_archive(client, *files):
@@ -316,8 +356,7 @@ def test_copy_in_one_calendar_hides_nothing_in_another(client: APIClient) -> Non
 
 @pytest.mark.usefixtures("booked")
 def test_merged_time_that_covers_the_meeting_is_taken_for_its_copy(client: APIClient) -> None:
-    push(client, "09:00/11:00")
-    upload(client, vfreebusy("10:00/12:00"))
+    upload(client, vfreebusy("09:00/12:00"))
 
     assert query(client) == ["09:00/10:00", "11:00/12:00"]
 
