@@ -6,7 +6,17 @@ import pytest
 from rest_framework.test import APIClient
 
 from tests.support import calendar_files
-from tests.support.calendar_api import WORK, busy, calendar, event, get_work_calendar, interval, put, sync_due
+from tests.support.calendar_api import (
+    WORK,
+    busy,
+    calendar,
+    event,
+    get_work_calendar,
+    interval,
+    put,
+    sync_again,
+    sync_due,
+)
 from tests.support.calendar_files import NINE, NINE_IS_BUSY, read_busy
 from tests.support.problems import get_field_errors
 from tests.support.stub_server import StubServer, respond_with
@@ -92,3 +102,37 @@ def test_option_of_an_upload_cannot_be_changed(client: APIClient) -> None:
     upload = put(client, WORK, calendar(event(0, 1))).json()
 
     assert get_field_errors(put(client, WORK, upload | {"transparent": "busy"})) == [("transparent", "unsupported")]
+
+
+@pytest.mark.usefixtures("ann")
+@pytest.mark.parametrize(
+    ("query", "expected"),
+    [
+        ("", [interval(2, 3)]),
+        ("transparent=busy", [interval(0, 1), interval(2, 3)]),
+        ("transparent=busy&tentative=free", [interval(0, 1)]),
+    ],
+)
+def test_upload_takes_its_options_from_the_url(client, query, expected):
+    put(client, f"{WORK}?{query}", calendar(event(0, 1, TRANSPARENT), event(2, 3, "STATUS:TENTATIVE")))
+    sync_due()
+    assert busy(client) == expected
+
+    sync_again(client)  # from the reduced file
+
+    assert busy(client) == expected
+
+
+@pytest.mark.usefixtures("ann")
+@pytest.mark.parametrize(
+    ("query", "body", "error"),
+    [
+        ("transparent=yes", calendar(), ("transparent", "invalid_choice")),
+        ("owner=a@example.org", calendar(), ("owner", "unknown")),
+        ("tentative=free", {"kind": "busy", "intervals": []}, ("tentative", "unknown")),
+    ],
+    ids=["value", "name", "JSON"],
+)
+def test_wrong_option_in_the_url_stores_nothing(client, query, body, error):
+    assert get_field_errors(put(client, f"{WORK}?{query}", body)) == [error]
+    assert client.get(WORK).status_code == 404
