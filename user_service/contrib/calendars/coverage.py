@@ -73,5 +73,14 @@ def compute_coverage(calendar: Calendar) -> Coverage:
     # The `covers` of a file can also end where its provider stops publishing, which is all that there is to read.
     if calendar.kind in ACCOUNT_KINDS and calendar.covers:
         until = min(until, calendar.covers[1])
-    lifetime = max(MIN_LIFETIME_MINUTES, math.ceil(2 * settings.CALENDAR_SECONDS / 60))
-    return Coverage(expires_at=oldest_read + lifetime if calendar.kind in REMOTE_KINDS else None, until=until)
+    return Coverage(expires_at=oldest_read + get_lifetime() if calendar.kind in REMOTE_KINDS else None, until=until)
+
+
+def get_lifetime() -> int:
+    """Return the minutes from the last successful sync of a feed or an account until it expires."""
+    return max(MIN_LIFETIME_MINUTES, math.ceil(2 * settings.CALENDAR_SECONDS / 60))
+
+
+def is_blocking(calendar: Calendar, now: int) -> bool:
+    """Return whether a user is not free at this minute, because this calendar is unread or has expired."""
+    return compute_coverage(calendar).find_gap(now, now + 1) is not None

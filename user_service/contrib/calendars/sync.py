@@ -22,7 +22,7 @@ from common.domain.timezones import DAY_MINUTES, RULES_VERSION
 from user_service.contrib.calendars import alerts
 from user_service.contrib.calendars.appointments import Appointment, list_times, pack_with_uids, unpack_with_uids
 from user_service.contrib.calendars.connect.providers import get_oauth_app
-from user_service.contrib.calendars.coverage import compute_coverage
+from user_service.contrib.calendars.coverage import compute_coverage, is_blocking
 from user_service.contrib.calendars.crypto import (
     DecryptionError,
     decrypt,
@@ -84,22 +84,19 @@ def sync(calendar: Calendar, user: User) -> Calendar:
     except SyncError as exc:
         return _schedule_retry(exc.calendar or calendar, exc)
 
-    delay = DAY_MINUTES if calendar.kind == CalendarKind.UPLOAD else settings.CALENDAR_SECONDS / 60
-    # `sync_caldav` counts a failure if it ran out of time or bytes before it had synced all calendars of the account.
-    is_incomplete = synced.failures > calendar.failures
-    if is_incomplete:
-        delay = min(2**calendar.failures, delay)
     now = current_minute()
+    missing_as_of = synced.missing_as_of if calendar.kind in ACCOUNT_KINDS else ()
+    synced = replace(synced, state=CalendarState.OK, reason="", as_of=now, missing_as_of=missing_as_of)
+
+    delay = DAY_MINUTES if calendar.kind == CalendarKind.UPLOAD else settings.CALENDAR_SECONDS / 60
+    failures = 0
+    # `sync_caldav` counts a failure if it ran out of time or bytes before it had synced all calendars of the account.
+    # An account also still blocks if one of its `missing` calendars does.
+    if synced.failures > calendar.failures or is_blocking(synced, now):
+        delay = min(2**calendar.failures, delay)
+        failures = min(calendar.failures + 1, MAX_COUNTED_FAILURES)
     not_before = synced.next_sync or 0  # `_merge_account` sets it from a server's Retry-After
-    return replace(
-        synced,
-        state=CalendarState.OK,
-        reason="",
-        failures=synced.failures if is_incomplete else 0,
-        as_of=now,
-        missing_as_of=synced.missing_as_of if calendar.kind in ACCOUNT_KINDS else (),
-        next_sync=max(not_before, now + _add_jitter(delay)),
-    )
+    return replace(synced, failures=failures, next_sync=max(not_before, now + _add_jitter(delay)))
 
 
 def _schedule_retry(calendar: Calendar, error: SyncError) -> Calendar:
@@ -115,14 +112,17 @@ def _schedule_retry(calendar: Calendar, error: SyncError) -> Calendar:
     now, expires_at = current_minute(), compute_coverage(calendar).expires_at
     # The delay with which, even after the jitter, the next attempt comes before the calendar expires.
     last_chance = (expires_at - EXPIRY_BACKOFF_MINUTES - now) / (1 + JITTER) if expires_at else math.inf
+    is_urgent = last_chance < 0 or is_blocking(calendar, now)
     delay: float
     if isinstance(error, DecryptionError):
         state, delay = CalendarState.REFUSED, DECRYPTION_RETRY_MINUTES
     elif isinstance(error, UserActionRequired):
-        state = CalendarState.REFUSED
-        delay = DAY_MINUTES if failures or last_chance < 0 else min(last_chance, DAY_MINUTES)
+        # One rejection can be the server's mistake. But many attempts with a wrong password could lock the account.
+        is_confirmed = failures > 0 and calendar.reason == error.reason
+        second_attempt = EXPIRY_BACKOFF_MINUTES if is_urgent else min(last_chance, DAY_MINUTES)
+        state, delay = CalendarState.REFUSED, DAY_MINUTES if is_confirmed else second_attempt
     else:
-        base_delay = 1 if isinstance(error, TransientSyncError) else settings.CALENDAR_SECONDS / 60
+        base_delay = 1 if is_urgent or isinstance(error, TransientSyncError) else settings.CALENDAR_SECONDS / 60
         state = CalendarState.FAILING
         delay = min(base_delay * 2**failures, MAX_BACKOFF_MINUTES, max(last_chance, EXPIRY_BACKOFF_MINUTES))
     failed = replace(calendar, state=state, reason=error.reason, failures=min(failures + 1, MAX_COUNTED_FAILURES))

@@ -195,8 +195,11 @@ def test_next_sync_is_after_calendar_seconds(
     client: APIClient, feed: Feed, settings: Any, status: str, state: str
 ) -> None:
     settings.CALENDAR_SECONDS = 3600
-    feed.behave = respond_with(calendar(), status, "text/calendar")
+    feed.behave = respond_with(calendar(), "200 OK", "text/calendar")
     put(client, WORK, {"kind": "feed", "url": feed.url})
+    sync_due()  # one that was never read would be retried sooner
+    feed.behave = respond_with(calendar(), status, "text/calendar")
+    client.post(f"{WORK}/refresh")
 
     sync_due()
 
