@@ -2,10 +2,12 @@
 
 import logging
 import sys
+from contextlib import suppress
 from math import inf
 from typing import Any, NamedTuple
 
 from django.conf import settings
+from django.utils.module_loading import import_string
 
 from common.api.exceptions import ServiceUnavailable
 from common.redis_url import CLUSTER
@@ -72,6 +74,15 @@ def get_redis_status() -> RedisStatus:
     return RedisStatus(fullest.get("used_memory"), fullest.get("maxmemory"), warnings)
 
 
+def get_app_warnings() -> dict[str, str]:
+    """Return the warnings of optional apps, like `RedisStatus.warnings`."""
+    warnings: dict[str, str] = {}
+    for path in settings.HEALTH_WARNINGS:
+        with suppress(RedisRejected):  # `get_redis_status` reports what Redis rejects
+            warnings |= import_string(path)()
+    return warnings
+
+
 def _memory_utilization(info: dict[str, Any]) -> float:
     return float(info.get("used_memory", 0) / (info.get("maxmemory") or inf))
 
@@ -94,7 +105,7 @@ class RedisCheck:
     def check_health(self) -> dict[str, Any]:
         """Return the storage layout and any warnings. Raise ServiceUnavailable if Redis does not respond."""
         details: dict[str, Any] = {}
-        if warnings := get_redis_status().warnings:
+        if warnings := get_redis_status().warnings | get_app_warnings():
             details["warnings"] = [{"code": code, "message": message} for code, message in warnings.items()]
         details["layout"] = layout.check_layout()
         return details

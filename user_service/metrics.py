@@ -5,7 +5,7 @@ from collections.abc import Iterator
 from prometheus_client.core import GaugeMetricFamily
 from prometheus_client.registry import Collector
 
-from user_service.health import get_redis_status
+from user_service.health import get_app_warnings, get_redis_status
 from user_service.store import users
 from user_service.store.errors import RedisWarning
 
@@ -24,6 +24,7 @@ class RedisMetrics(Collector):
                 "w2meet_redis_memory_limit_bytes", "The maxmemory of Redis.", value=status.max_memory
             )
         warnings = GaugeMetricFamily("w2meet_warning", "1 for each warning in /health.", labels=["code"])
+        messages = status.warnings | get_app_warnings()
         for warning in RedisWarning:
-            warnings.add_metric([warning.value], warning in status.warnings)
+            warnings.add_metric([warning.value], warning in messages)
         yield warnings

@@ -16,6 +16,7 @@ MAYBE_SAVED_MESSAGE = gettext_lazy("It may have been saved. Reload the page to s
 class RedisWarning(StrEnum):
     """The code of a warning in /health and /metrics."""
 
+    CALENDARS_OVERDUE = "calendars-overdue"
     CLOSED = "redis-closed"
     DISK = "redis-disk"
     EMAIL_CHANGE = "email-change-interrupted"

@@ -23,6 +23,8 @@ MAX_SELECTED_CALENDARS = 50  # per account: the limit of one free/busy query at 
 # The sync window, relative to today.
 DAYS_BACK = 1
 DAYS_AHEAD = 400
+# The fraction of a delay that is added at random, so that calendars are not all synced at once.
+JITTER = 0.1
 
 _REDACTED_NAME = "a calendar of this account"
 

@@ -24,6 +24,7 @@ from user_service.exceptions import TooManyChanges, UnknownUser
 from user_service.models import User, decode_user
 from user_service.store import keys
 from user_service.store.connection import (
+    HEALTH_ALIAS,
     Command,
     command,
     compare_and_set,
@@ -337,6 +338,14 @@ def _build_queue_commands(email: str, name: str, next_sync: int | None) -> list[
 def count_queued_calendars() -> int:
     """Return the number of calendars that have a next sync."""
     return sum(run_all([command("ZCARD", keys.sync_queue(tag)) for tag in keys.TAGS]))
+
+
+def has_due_calendar(timestamp: float) -> bool:
+    """Return whether a sync has been due since this time or earlier. This has the short timeout of health checks."""
+    commands = [
+        command("ZRANGE", keys.sync_queue(tag), "-inf", timestamp, "BYSCORE", "LIMIT", 0, 1) for tag in keys.TAGS
+    ]
+    return any(run_all(commands, HEALTH_ALIAS))
 
 
 def count_failing_calendars() -> int:

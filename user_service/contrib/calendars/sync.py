@@ -34,6 +34,7 @@ from user_service.contrib.calendars.crypto import (
 from user_service.contrib.calendars.exceptions import ProviderNotConfigured
 from user_service.contrib.calendars.models import (
     ACCOUNT_KINDS,
+    JITTER,
     Calendar,
     CalendarCredentials,
     CalendarKind,
@@ -66,8 +67,6 @@ MAX_BACKOFF_MINUTES = 6 * 60
 EXPIRY_BACKOFF_MINUTES = 60
 DECRYPTION_RETRY_MINUTES = 50  # with the jitter, a calendar recovers within an hour after its key is back
 MAX_COUNTED_FAILURES = 10  # caps `Calendar.failures`, the exponent of the backoff
-# The fraction of a delay that is added at random, so that calendars are not all synced at once.
-JITTER = 0.1
 MAX_STORED_FILE_BYTES = 1 << 20  # of an upload, reduced and compressed
 
 SERVER_BUSY = "W2Meet was too busy to read it, and will try again soon."

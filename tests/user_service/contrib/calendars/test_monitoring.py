@@ -18,6 +18,7 @@ from common.metrics import render_metrics
 from tests.support.calendar_api import WORK, calendar, event, put, sync_again, sync_due
 from tests.support.commands import call
 from tests.support.stub_server import StubServer, respond_with
+from tests.support.unread_time import later
 from user_service.contrib.calendars import store
 from user_service.contrib.calendars.models import MissingCalendar
 from user_service.contrib.lib import heartbeat, worker
@@ -114,6 +115,46 @@ def test_account_with_one_failing_calendar_counts_without_naming_that_calendar(c
     assert call("list_users", "--failing-calendars").out.endswith("\tIt is gone.\n")
     assert "Therapy" not in call("list_users", "--failing-calendars", "--json").out
     assert get_metric("calendars_failing") == 1
+
+
+def get_health_warnings(client):
+    return [warning["code"] for warning in client.get("/health").json()["warnings"]]
+
+
+@pytest.mark.parametrize(("seconds", "lifetime_hours"), [(900, 24), (24 * 3600, 48)])
+def test_healthy_calendar_that_expires_is_a_warning_and_is_listed(client, server, settings, seconds, lifetime_hours):
+    settings.CALENDAR_SECONDS = seconds
+    server.behave = WORKING
+    put(client, WORK, {"kind": "feed", "url": server.url})
+    put(client, f"/users/{ANN}/calendars/file", calendar(event(0, 1)))
+    sync_due()
+    with later(hours=lifetime_hours - 4):
+        assert (get_health_warnings(client), list_failing()) == ([], [])
+
+    with later(hours=lifetime_hours):
+        assert (get_health_warnings(client), list_failing()) == (["calendars-overdue"], [(ANN, "work")])
+        assert "The worker has not synced it in time" in call("list_users", "--failing-calendars").out
+        assert b'w2meet_warning{code="calendars-overdue"} 1.0' in render_metrics()
+
+        sync_due()
+
+        assert (get_health_warnings(client), list_failing()) == ([], [])
+
+
+def test_new_calendar_is_listed_only_once_the_worker_is_late(client, server):
+    put(client, WORK, {"kind": "feed", "url": server.url})
+    assert list_failing() == []
+
+    with later(hours=2):
+        assert list_failing() == [(ANN, "work")]
+
+
+@pytest.mark.usefixtures("broken_feed")
+def test_failing_calendar_is_no_warning_while_the_worker_keeps_up(client):
+    with later(days=3):
+        sync_due()
+
+        assert (get_health_warnings(client), list_failing()) == ([], [(ANN, "work")])
 
 
 def test_option_without_the_app_names_the_remedy() -> None:

@@ -4,14 +4,21 @@ from collections.abc import Sequence
 from typing import Any
 from zoneinfo import ZoneInfo
 
+from common.clock import current_minute
 from common.domain.intervals import Interval
 from common.domain.timezones import format_rfc3339, get_timezone
 from common.optional_apps import is_enabled
 from user_service.contrib.calendars import store
-from user_service.contrib.calendars.models import RESERVATIONS_CALENDAR, Calendar, is_reservations_calendar
-from user_service.contrib.calendars.services import get_calendars_with_errors
+from user_service.contrib.calendars.health import OVERDUE, is_overdue
+from user_service.contrib.calendars.models import (
+    RESERVATIONS_CALENDAR,
+    Calendar,
+    is_reservations_calendar,
+    may_have_sync_error,
+)
 from user_service.management.inspection import EMPTY_CELL, Section, format_interval, serialize_interval
 from user_service.models import User
+from user_service.store.availability import decode_sync_status
 
 
 def build_sections(user: User, window: Interval) -> list[Section]:
@@ -25,10 +32,16 @@ def build_sections(user: User, window: Interval) -> list[Section]:
 
 
 def get_failing_calendars(user: User) -> list[dict[str, Any]]:
-    """Return the state and the `error` of each calendar whose last sync failed."""
+    """Return the state and the `error` of each calendar whose last sync failed, or that is overdue."""
+    now = current_minute()
+    status = decode_sync_status(user.sync_status, now, now + 1)
+    if not (may_have_sync_error(user.sync_status) or (status and status.gap)):
+        return []
     return [
-        {**_serialize_calendar(calendar, get_timezone(user.timezone)), "error": calendar.sync_error}
-        for calendar in get_calendars_with_errors(user)
+        {**_serialize_calendar(calendar, get_timezone(user.timezone)), "error": calendar.sync_error or OVERDUE}
+        for _, _, calendars in store.iter_user_calendars([user.email])  # empty if the user has just been deleted
+        for calendar in calendars.values()
+        if calendar.sync_error or is_overdue(calendar)
     ]
 
 
