@@ -39,15 +39,16 @@ def test_start_page_lists_his_responses_on_any_device_until_they_are_no_longer_h
     assert list_titles("/start") == ["Party"]
 
 
-def test_sharing_setting_lists_the_polls_that_show_his_week(api_request, polls, bob, list_titles):
+def test_sharing_setting_lists_the_polls_in_which_he_owns_an_answer(api_request, polls, bob, list_titles):
     assert api_request("PUT", f"/users/{BOB}/sharing", bob, {"rule": "nobody"}).status_code == 200
     browser = open_browser(token=bob)
     setting = browser.get(WEEK_PAGE).text.partition('id="sharing"')[2].partition("</details>")[0]
 
-    assert list_titles(WEEK_PAGE) == ["<b>Retro", "Party"]
+    assert list_titles(WEEK_PAGE) == ["Lunch", "<b>Retro", "Party"]
+    assert "your other meetings show there as gaps" in setting
     assert f'href="{polls[2].path}?person=Bobby"' in setting
-    save(browser, f"{polls[2].path}?person=Bobby", free="2030-01-07.09")
-    assert list_titles(WEEK_PAGE) == ["<b>Retro"]
+    polls[0].call("POST", "/people/Bob/key")
+    assert list_titles(WEEK_PAGE) == ["<b>Retro", "Party"]
 
 
 def test_nobody_else_learns_the_links_of_his_polls(root, list_titles, settings):

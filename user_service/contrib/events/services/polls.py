@@ -12,13 +12,13 @@ def get_own_poll_ids(user: User, limit: int) -> list[str]:
     return [event_id for event_id in event_ids if event_id in current_ids]
 
 
-def get_week_responses(user: User) -> list[tuple[Event, Participant]]:
-    """Return the responses that follow the user's week, the newest poll first. Sharing rules do not apply to them."""
+def get_own_responses(user: User) -> list[tuple[Event, Participant]]:
+    """Return the responses that the user owns, the newest poll first. Sharing rules do not apply to them."""
     event_ids = store.get_user_poll_ids(user.id) if user.id else []
     current_ids = store.find_containing(event_ids, [user.email])
     return [
         (aggregate.event, participant)
         for aggregate in store.get_many([event_id for event_id in event_ids if event_id in current_ids])
-        for participant in aggregate.user_participants
-        if participant.user_id == user.id
+        for participant in aggregate.participants.values()
+        if participant.is_owned_by(user.email, user.id)
     ]

@@ -15,7 +15,7 @@ from user_service import exceptions
 from user_service.access.models import Scope
 from user_service.access.permissions import get_caller
 from user_service.contrib.events.services.meetings import get_logged_in_user
-from user_service.contrib.events.services.polls import get_week_responses
+from user_service.contrib.events.services.polls import get_own_responses
 from user_service.contrib.pages.context.calendars import get_sync_notice
 from user_service.contrib.pages.context.week import build_comparison, build_navigation_context
 from user_service.contrib.pages.forms.week import (
@@ -107,7 +107,7 @@ class WeekView(PageView):
             "rule_label": SHARING_RULE_LABELS.get(form["rule"].value(), "") if "rule" in form.fields else "",
             "next_url": get_next_url(self.request),
             "caller_email": caller.email,
-            "week_responses": get_week_responses(own_user) if own_user else [],
+            "own_responses": get_own_responses(own_user) if own_user else [],
             "sync_notice": get_sync_notice(email),
             **build_navigation_context(email),
         }
