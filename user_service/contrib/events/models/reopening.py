@@ -38,7 +38,7 @@ def reopen(old: EventAggregate, event: Event) -> EventAggregate:
         if declined.declined_hours and len(new.participants) < MAX_PARTICIPANTS:
             hours = _subtract(declined.hours, declined.declined_hours)
             if_needed = _subtract(declined.if_needed, declined.declined_hours)
-            new = new.with_participant(declined.name, replace(declined, hours=hours, if_needed=if_needed))
+            new = new.with_returned(replace(declined, hours=hours, if_needed=if_needed))
     return new.map_participants(lambda participant: replace(participant, absences=(), declined_hours={}))
 
 

@@ -82,7 +82,7 @@ class Needs:
 
     def _get_required(self, aggregate: EventAggregate) -> Collection[str]:
         poll = aggregate.event.get_poll()
-        needs_everyone = self.if_free in (None, True) and not (poll.required_names or poll.min_attendees)
+        needs_everyone = self.if_free in (None, True) and not (aggregate.has_required or poll.min_attendees)
         return aggregate.participants.keys() if needs_everyone else poll.required_names
 
 
