@@ -121,7 +121,7 @@ def test_everything_else_takes_the_reference_for_the_series(office, path, url):
     assert json.loads(commands.call("show_event", reference, "--json").out)["id"] == series["id"]
     assert office.call("POST", "/events/changes", {"events": {reference: 0}}).json()["events"][reference] > 0
     assert not any(office.call("POST", "/users/availability/query", query, token).json()["busy"].values())
-    assert office.call("POST", "/events/query", {"event": reference}).status_code == 200
+    assert "Only a poll" in Client().post("/events/query", {"event": reference}, "application/json").text
     assert identify_event_id(reference) == identify_event_id(series["id"])
     assert office.call("PATCH", url, {"title": "Sync"}, token).json()["id"] == series["id"]
     assert "BEGIN:VCALENDAR" in Client().get(f"/event/{reference}/calendar", follow=True).text

@@ -10,7 +10,6 @@ from urllib.parse import parse_qs, urlencode, urlsplit
 import pytest
 from django.test import Client
 
-from common.domain.timezones import EPOCH, MINUTE
 from tests.support.event_pages import create, save
 from tests.support.page_bookings import TEN, book, booking_url, decline, get_busy_times, hours, reschedule, submit
 from tests.support.pages import read_form, read_markup
@@ -176,16 +175,11 @@ def test_unavailable_or_unknown_attendees_cannot_be_booked(organizer: Client, at
 
 
 @pytest.mark.quick
-def test_link_reveals_availability_during_the_meeting_only(organizer: Client, attendees: Any, api_request: Any) -> None:
-    path = book(organizer, attendees).replace("event", "events")
+def test_link_cannot_query_the_availability_of_attendees(organizer: Client, attendees: Any, api_request: Any) -> None:
+    rejected = api_request("POST", "/events/query", {"event": book(organizer, attendees).rpartition("/")[2]})
 
-    query = {"event": path.rpartition("/")[2], "start": "2030-01-07T00:00:00Z", "end": "2030-01-09T00:00:00Z"}
-
-    data = api_request("POST", "/events/query", query).json()
-
-    ten = (datetime.fromisoformat(TEN["start"]) - EPOCH) // MINUTE
-    assert data["hours"] == [[ten, ten + 60]]
-    assert data["busy"] == {"Ann": [], "Ben": [], "Cleo": []}
+    assert rejected.status_code == 400
+    assert [(error["field"], error["code"]) for error in rejected.json()["errors"]] == [("event", "booked")]
 
 
 def test_declining_releases_the_reservation_and_is_shown_to_the_organizer(
