@@ -9,6 +9,7 @@ from playwright.sync_api import expect
 from tests.support.browser import SWITCH_TAB, TIMEZONE, OpenPage
 from tests.support.event_page import Event, now, schedule_button
 from tests.support.servers import System
+from user_service.contrib.calendars.models import DAYS_AHEAD
 
 
 def respond(event: Event, name: str, *intervals: tuple[str, str, str, bool], timezone: str = TIMEZONE) -> None:
@@ -169,11 +170,11 @@ def test_list_has_the_dates_that_the_browser_restores_after_back(open_page: Open
 
 
 @pytest.mark.extended
-def test_list_explains_why_a_user_is_absent_after_a_year(open_page: OpenPage, system: System, bob: str) -> None:
-    notice = "A stored week answers only for the next 12 months"
+def test_list_explains_how_far_ahead_a_week_answers(open_page: OpenPage, system: System, bob: str) -> None:
+    notice = "A stored week doesn’t answer that far ahead"
     event = Event(system, dates=None, weekdays=["monday"])
     event.respond("Dora", "10:00", "14:00", "monday")
-    first = now().date() + timedelta(weeks=35, days=-now().weekday())
+    first = now().date() + timedelta(weeks=DAYS_AHEAD // 7 - 18, days=-now().weekday())
     page = open_page(event.organizer_link, timezone_id=TIMEZONE)
     page.get_by_label("Starting on").fill(str(first))
     page.get_by_label("Until").fill(str(first + timedelta(weeks=40)))
@@ -184,7 +185,6 @@ def test_list_explains_why_a_user_is_absent_after_a_year(open_page: OpenPage, sy
     requests.put(f"{event.api}/people/Bob", json={"email": bob}, timeout=30).raise_for_status()
     page.evaluate(SWITCH_TAB)
 
-    expect(best).to_contain_text("Not each time: Bob")
     expect(best).to_contain_text(notice)
 
     page.get_by_label("Until").fill(str(first + timedelta(weeks=16)))

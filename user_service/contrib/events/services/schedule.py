@@ -20,6 +20,7 @@ from user_service.contrib.events.services.validation import (
     check_within_hours,
     validate_schedule_change,
     validate_series,
+    validate_week_horizon,
 )
 
 
@@ -37,7 +38,7 @@ def schedule_event(
     Raises:
         UnknownEvent: There is no such event.
         KeyRequired, PermissionDenied, PreconditionFailed: See `Credentials.check_can_change`.
-        ValidationError: The event cannot have this series.
+        ValidationError: The event cannot have this series, or its users cannot be checked that far ahead.
         OutsideHours: `Needs.if_free` is given, and the slot is not within the hours of the event.
         NotFree: A participant who has to be free is not.
     """
@@ -48,6 +49,7 @@ def schedule_event(
         new = build_rescheduled(aggregate, slot, series, credentials)
         if needs is None:
             return with_all_time_reserved(new)
+        validate_week_horizon(aggregate.event, new, timezone.now())
         if needs.if_free is not None:
             check_within_hours(new.event)
         return new

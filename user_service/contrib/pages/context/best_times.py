@@ -12,7 +12,7 @@ from common.domain.intervals import Interval
 from common.domain.timezones import DAY, DAY_MINUTES, MINUTE, format_rfc3339, get_day_bounds, to_epoch_minutes, to_local
 from common.domain.window import LAST_YEAR, MAX_SERIES_DAYS
 from user_service.contrib.events.models import EventAggregate
-from user_service.contrib.events.services.availability import WEEKDAY_RESPONSE_HORIZON
+from user_service.contrib.events.services.validation import get_week_horizon_error
 
 _STEP_MINUTES = 15
 _SINGLE_SEARCH_DAYS = 28  # the window for a single meeting, if the poll is on weekdays
@@ -20,10 +20,9 @@ _SINGLE_SEARCH_DAYS = 28  # the window for a single meeting, if the poll is on w
 
 @dataclass(frozen=True, slots=True)
 class BestTimesQuery:
-    """The query string for /suggestions, and a `notice` above its result. With an `error`, there is no query."""
+    """The query string for /suggestions. With an `error`, there is no query."""
 
     query_string: str = ""
-    notice: str = ""
     error: str = ""
 
 
@@ -58,16 +57,13 @@ def build_best_times_query(
         error = gettext("This series is too long. Choose a last date less than a year after its start.")
         return BestTimesQuery(error=error)
 
-    notice = ""
-    if aggregate.user_participants and end > to_epoch_minutes(now + WEEKDAY_RESPONSE_HORIZON):
-        notice = gettext(
-            "A stored week answers only for the next 12 months. After that, people who use one count as absent. "
-            "Choose earlier dates."
-        )
+    if error := get_week_horizon_error(aggregate, end, now):
+        return BestTimesQuery(error=error)
+
     # A meeting that starts on the last date is booked, even if it ends after midnight.
     overrun = 0 if event.is_all_day else min(event.duration - 1, spare_minutes)
     params.update(start=format_rfc3339(start, event.tz), end=format_rfc3339(end + overrun, event.tz))
-    return BestTimesQuery(urlencode(params), notice)
+    return BestTimesQuery(urlencode(params))
 
 
 def _compute_start(fields: Mapping[str, str], tz: ZoneInfo, now: datetime) -> int:

@@ -14,6 +14,7 @@ from common.domain.timezones import EPOCH, MINUTE
 from tests.support.calendar_files import calendar
 from tests.support.events import CreatedEvent
 from tests.support.pages import read_form
+from user_service.contrib.calendars.models import DAYS_AHEAD
 
 ANN = "ann@example.org"
 ALL_DAY = {"start": "00:00", "end": "24:00"}
@@ -186,17 +187,18 @@ def forget_hours(event: CreatedEvent) -> None:
     connection.hset(key, "person:nick", json.dumps(response | {"timezone": "Asia/Tokyo"}))
 
 
-def test_event_on_weekdays_shows_the_next_366_days(api_request: Any, create_event: Any, ann: str) -> None:
+def test_event_on_weekdays_shows_a_week_until_the_horizon(api_request: Any, create_event: Any, ann: str) -> None:
     event = create_event(dates=None, weekdays=EVERY_DAY, timezone="UTC", start="04:00", end="04:15")
     assert api_request("PUT", f"{event.path}/people/Nick", {"email": ann}).status_code == 201
 
     with time_machine.travel(datetime(2030, 3, 4, 12, tzinfo=UTC), tick=False):
-        now = datetime.now(UTC)
+        limit = datetime.now(UTC).date() + timedelta(days=DAYS_AHEAD)
+        last_days = [limit - timedelta(days=days) for days in (2, 1)]
         past = query_event(api_request, event, start="2030-02-20", end="2030-03-10")
-        future = query_event(api_request, event, start=str((now + timedelta(days=360)).date()), end="2031-03-10")
+        future = query_event(api_request, event, start=str(last_days[0]), end=str(limit + timedelta(days=5)))
 
     assert free(past) == [f"{day:02} 04:00" for day in range(4, 10)]
-    assert free(future) == ["27 04:00", "28 04:00", *(f"{day:02} 04:00" for day in range(1, 6))]
+    assert free(future) == [f"{day:%d} 04:00" for day in last_days]
 
 
 def test_incomplete_calendar_is_reported_without_its_owner_or_sync_time(

@@ -1,6 +1,6 @@
 // The group's availability: fetches the suggestions and the heat map from their services, and renders them.
 
-import { DAY_MILLISECONDS, MINUTE_MILLISECONDS, createElement, fetchJson } from "../common/elements.js";
+import { DAY_MILLISECONDS, MINUTE_MILLISECONDS, fetchJson } from "../common/elements.js";
 import { renderSuggestions } from "./event-best.js";
 import { renderHeatmap } from "./event-heatmap.js";
 import { fetchPage } from "./event-tab.js";
@@ -114,10 +114,9 @@ async function loadBestTimes() {
   const fields = [...document.querySelectorAll("#often [name]")].map(({ name, value }) => [name, value]);
   const isServed = fields.every(([name, value]) => document.getElementById("best").dataset[name] === value);
   const page = isServed ? document : await fetchPage({ ...Object.fromEntries(fields), typed_in: "" });
-  const [{ source, error, notice }, groupData] = ["best", "group"].map((id) => page.getElementById(id).dataset);
+  const [{ source, error }, groupData] = ["best", "group"].map((id) => page.getElementById(id).dataset);
   if (error) return [error];
-  const nodes = await renderSuggestions(await fetchJson(source), groupData, createFormatters(groupData));
-  return [notice && createElement("p", { className: "notice unsure" }, notice), ...nodes];
+  return renderSuggestions(await fetchJson(source), groupData, createFormatters(groupData));
 }
 
 async function loadHeatmap(url, groupData) {
