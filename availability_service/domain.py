@@ -10,7 +10,7 @@ from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, S
 from datetime import date
 from functools import lru_cache, reduce
 from itertools import chain, cycle, pairwise
-from operator import and_, or_
+from operator import and_, attrgetter, or_
 from typing import NamedTuple
 from zoneinfo import ZoneInfo
 
@@ -27,6 +27,7 @@ from common.domain.group import (
     EmptyReason,
     Quorum,
     Segment,
+    meets_quorums,
 )
 from common.domain.intervals import Interval, Intervals, UtcOffset, get_utc_offsets, iter_whole_days, to_utc_intervals
 from common.domain.timezones import EPOCH
@@ -218,6 +219,18 @@ def cut_off(segments: Iterable[Segment], end: int) -> list[Segment]:
     return [segment._replace(end=min(segment.end, end)) for segment in segments if segment.start < end]
 
 
+def split_off_past(
+    timeline: Sequence[Segment], now: int, quorums: Sequence[Quorum]
+) -> tuple[list[Segment], list[Segment]]:
+    """Return the past part of the common time that is running at the minute `now`, and the timeline from then on."""
+    current = bisect_right(timeline, now, key=attrgetter("start")) - 1
+    remaining = [timeline[current]._replace(start=now), *timeline[current + 1 :]]
+    first = current + 1
+    while first and meets_quorums(timeline[first - 1].present, quorums):
+        first -= 1
+    return cut_off(timeline[first : current + 1], now), remaining
+
+
 def filter_by_quorum(
     segments: Sequence[Segment], quorums: Sequence[Quorum]
 ) -> tuple[list[Segment], EmptyReason | None]:
@@ -270,7 +283,7 @@ def list_earliest_meetings(
     multiple of `align` minutes, and ends within the timeline. If none fits, the result is the window, with nobody.
     """
     round_up = build_aligner(align, window)
-    starts = {round_up(segment.start) for segment in timeline if segment.present}
+    starts = {round_up(max(segment.start, window.start)) for segment in timeline if segment.present}
     last_start = min(window.end - 1, timeline[-1].end - duration)
     intervals = [(start, start + duration) for start in starts if start <= last_start]
     return _list_meetings(timeline, window, intervals)

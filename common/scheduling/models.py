@@ -85,7 +85,7 @@ class EventDetails(NamedTuple):
 
 
 class MeetingRequest(NamedTuple):
-    """The meeting that common time is needed for. It affects only the blockers.
+    """The meeting that common time is needed for. With one, the window has no past time.
 
     Attributes:
         duration: The length in minutes. None means that the event decides.
@@ -94,6 +94,18 @@ class MeetingRequest(NamedTuple):
 
     duration: int | None = None
     align: int | None = None
+
+
+class ElapsedTime(NamedTuple):
+    """What was cut from a window that has begun. The start times of a meeting still count from there.
+
+    Attributes:
+        start: The requested start of the window.
+        segments: The past part of the common time that is running now. Empty if none is.
+    """
+
+    start: int
+    segments: list[Segment]
 
 
 @dataclass(frozen=True)
@@ -127,6 +139,7 @@ class CommonTime:
         required: For an event, the participants who must attend regardless of the quorum.
         preferred: For an event, the timeline without "if needed" times. None if there are no such times.
         event_hours: For an event, the times that it offers. Not sent to suggestion-service.
+        elapsed: For a single meeting, the past part of the window, if it has begun.
     """
 
     query: ResolvedQuery
@@ -140,6 +153,12 @@ class CommonTime:
     required: Sequence[str] = ()
     preferred: list[Segment] | None = None
     event_hours: Sequence[Interval] | None = None
+    elapsed: ElapsedTime | None = None
+
+    @property
+    def running(self) -> Sequence[Segment]:
+        """The past part of the common time that is running at the start of the window."""
+        return self.elapsed.segments if self.elapsed else ()
 
     @property
     def has_unread_time(self) -> bool:

@@ -11,7 +11,14 @@ from common.domain import timezones
 from common.domain.group import AttendeeIndex, EmptyReason, Segment
 from common.domain.sync_status import GroupSyncStatus
 from common.domain.window import Window
-from common.scheduling.models import AvailabilityQuery, CommonTime, EventDetails, MeetingRequest, ResolvedQuery
+from common.scheduling.models import (
+    AvailabilityQuery,
+    CommonTime,
+    ElapsedTime,
+    EventDetails,
+    MeetingRequest,
+    ResolvedQuery,
+)
 
 # What the `decode_` functions raise for a document of the wrong shape.
 DECODE_ERRORS = (AttributeError, KeyError, TypeError, ValueError)
@@ -68,6 +75,8 @@ def encode_common_time(common_time: CommonTime) -> dict[str, Any]:
         body["must"] = common_time.required
     if common_time.preferred is not None:
         body["gladly"] = encode_segments(common_time.preferred)
+    if elapsed := common_time.elapsed:
+        body["elapsed"] = {"start": elapsed.start, "segments": encode_segments(elapsed.segments)}
     return body
 
 
@@ -89,6 +98,7 @@ def decode_common_time(body: Mapping[str, Any], query: AvailabilityQuery) -> Com
         },
         required=body.get("must", []),
         preferred=_decode_segments(body["gladly"]) if "gladly" in body else None,
+        elapsed=_decode_elapsed(body["elapsed"]) if "elapsed" in body else None,
     )
 
 
@@ -98,6 +108,10 @@ def encode_segments(segments: Iterable[Segment]) -> list[EncodedSegment]:
 
 def _decode_segments(segments: Iterable[EncodedSegment]) -> list[Segment]:
     return [Segment(start, end, int(present, 16)) for start, end, present in segments]
+
+
+def _decode_elapsed(elapsed: Mapping[str, Any]) -> ElapsedTime:
+    return ElapsedTime(elapsed["start"], _decode_segments(elapsed["segments"]))
 
 
 def _encode_window(window: Window) -> EncodedWindow:

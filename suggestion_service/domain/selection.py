@@ -8,7 +8,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from datetime import date
 from heapq import heappop, heappush, heapreplace
-from itertools import groupby, islice
+from itertools import chain, groupby, islice
 from typing import assert_never
 from zoneinfo import ZoneInfo
 
@@ -21,18 +21,49 @@ from suggestion_service.models import Criteria
 
 
 def find_candidates(
-    segments: Sequence[Segment], criteria: Criteria, window: Window, quorums: Sequence[Quorum]
+    segments: Sequence[Segment],
+    criteria: Criteria,
+    window: Window,
+    quorums: Sequence[Quorum],
+    elapsed: Sequence[Segment] = (),
 ) -> Iterator[Segment]:
-    """Yield every possible meeting that starts within the window, earliest first.
+    """Return every possible meeting that starts within the window, earliest first.
 
     Each segment must meet the quorums, and none may start before the window. A meeting can span adjacent segments if
     enough attendees are available from its start to its end.
+
+    `elapsed` is the past part of the common time that is running at the start of the window. Start times count from its
+    beginning, so they do not change as time passes. If none of them is left for the attendees who are available now,
+    these get the next quarter of an hour.
     """
     if criteria.is_all_day:
         day_bounds = [bounds for _, bounds in iter_whole_days(window.tz, window.start, window.end)]
         days = attendance_by_start(segments, day_bounds)
-        yield from (day for day in days.values() if meets_quorums(day.present, quorums))
-        return
+        return (day for day in days.values() if meets_quorums(day.present, quorums))
+    meetings = _iter_meetings([*elapsed, *segments], criteria, window, quorums)
+    if not elapsed:
+        return meetings
+    first = list(islice(meetings, 1))
+    start = _compute_next_quarter(criteria, window)
+    end = start + criteria.duration
+    running = _get_present(segments, window.start, end)
+    has_start_left = any(_get_present(segments, window.start, meeting.end) & running == running for meeting in first)
+    if start < window.end and meets_quorums(running, quorums) and not has_start_left:
+        first.insert(0, Segment(start, end, _get_present(segments, start, end)))
+    return chain(first, meetings)
+
+
+def _compute_next_quarter(criteria: Criteria, window: Window) -> int:
+    return build_aligner(criteria.align, window)(window.first_quarter)
+
+
+def _get_present(segments: Sequence[Segment], start: int, end: int) -> int:
+    return attendance_by_start(segments, [(start, end)])[start].present
+
+
+def _iter_meetings(
+    segments: Sequence[Segment], criteria: Criteria, window: Window, quorums: Sequence[Quorum]
+) -> Iterator[Segment]:
     attendance = SlidingAttendance(segments)
     for index, start in _iter_starts(segments, criteria, window):
         if start >= window.end:
@@ -45,14 +76,15 @@ def find_candidates(
 
 
 def _iter_starts(segments: Sequence[Segment], criteria: Criteria, window: Window) -> Iterator[tuple[int, int]]:
-    """Yield (index of the segment, start time) for each possible start, in order.
+    """Yield (index of the segment, start time) for each possible start from the start of the window on, in order.
 
     A sequence of starts, `step` minutes apart, begins after each gap and whenever another attendee becomes available.
     With `align`, a sequence begins at the next aligned minute and skips unaligned steps. If a DST change shifts it,
     it continues at the next aligned minute.
     """
     step = math.lcm(criteria.step, criteria.align or 1)
-    align = build_aligner(criteria.align, window)
+    counted_from = min(segments[0].start, window.start) if segments else window.start
+    align = build_aligner(criteria.align, replace(window, start=counted_from))
     previous_end, previous_present = -1, 0
     next_starts: list[int] = []  # a heap with the next start of each sequence
     for index, (segment_start, segment_end, present) in enumerate(segments):
@@ -62,7 +94,8 @@ def _iter_starts(segments: Sequence[Segment], criteria: Criteria, window: Window
         if present & ~previous_present:
             heappush(next_starts, align(segment_start))
         while next_starts and (start := next_starts[0]) < segment_end:
-            yield index, start
+            if start >= window.start:
+                yield index, start
             heapreplace(next_starts, align(start + step))
             while next_starts[0] == start:  # sequences that coincide are merged
                 heappop(next_starts)
@@ -110,9 +143,17 @@ def _count_preferred(meetings: Sequence[Segment], preferred: Sequence[Segment] |
 
 
 def find_longest_duration(
-    segments: Sequence[Segment], criteria: Criteria, window: Window, quorums: Sequence[Quorum]
+    segments: Sequence[Segment],
+    criteria: Criteria,
+    window: Window,
+    quorums: Sequence[Quorum],
+    elapsed: Sequence[Segment] = (),
 ) -> int:
     """Return the minutes of the longest possible meeting that starts within the window, or 0 if there is none."""
+    earliest = window.start
+    if elapsed:
+        first_steps = islice(_iter_starts([*elapsed, *segments], criteria, window), 1)
+        earliest = min([_compute_next_quarter(criteria, window), *(start for _, start in first_steps)])
     align = build_aligner(criteria.align, window)
     attendance = SlidingAttendance(segments)
     last = longest = 0
@@ -122,7 +163,7 @@ def find_longest_duration(
             attendance.get_present(first, segments[last + 1].end), quorums
         ):
             last += 1
-        start = align(segment.start)
+        start = align(max(segment.start, earliest))
         if start < min(segment.end, window.end):
             longest = max(longest, segments[last].end - start)
     return longest

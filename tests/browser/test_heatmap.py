@@ -8,7 +8,7 @@ from tests.support.servers import System
 
 ANN, BOB = "ann@example.org", "bob@example.org"
 ATTENDEES = f"attendees={ANN}&attendees={BOB}&timezone=Europe/Berlin"
-QUERY = f"{ATTENDEES}&start=2026-11-23&end=2026-11-30"
+QUERY = f"{ATTENDEES}&start=2037-11-23&end=2037-11-30"
 DARKEST, LIGHTEST = "rgb(3, 60, 54)", "rgb(179, 250, 222)"
 
 pytestmark = pytest.mark.extended
@@ -101,7 +101,7 @@ def test_hour_is_large_enough_for_a_finger(heatmap_url: str, open_page: OpenPage
 
 
 def test_arrow_keys_move_from_hour_to_hour(system: System, heatmap_url: str, open_page: OpenPage) -> None:
-    page = open_page(f"{system.availability}/heatmap?{ATTENDEES}&start=2026-11-23T10:00:00%2B01:00&end=2026-12-05")
+    page = open_page(f"{system.availability}/heatmap?{ATTENDEES}&start=2037-11-23T10:00:00%2B01:00&end=2037-12-05")
     stops = page.locator('table.heat a[tabindex="0"]')
     expect(stops).to_have_count(1)
     stops.focus()
@@ -169,8 +169,8 @@ def test_form_redirects_to_a_url_with_the_query(system: System, ann: str, bob: s
     page.get_by_label("Time zone").select_option("Asia/Kathmandu")
     page.get_by_role("textbox", name="Who must come?").fill(f"Ann Albers <{ANN}>; {BOB}")
     page.get_by_label("At least how many").fill("1")
-    page.get_by_label("First day").fill("2026-11-23")
-    page.locator("[name=last_day]").fill("2026-11-23")
+    page.get_by_label("First day").fill("2037-11-23")
+    page.locator("[name=last_day]").fill("2037-11-23")
     page.get_by_role("button", name="Show the heat map").click()
 
     expect(page.locator("main b").get_by_text("Asia/Kathmandu")).to_be_visible()

@@ -12,12 +12,12 @@ from tests.support import ical_parsers
 from tests.support.commands import run
 from tests.support.factories import ALWAYS, StoreUser
 from tests.support.problems import CONTENT_TYPE, assert_problem
-from tests.support.queries import WEEK
+from tests.support.queries import FUTURE_WEEK
 from tests.support.servers import Service
 
 ICS = "text/calendar"
 # On the first Sunday, DST in Berlin repeats the hour from 2 to 3.
-AUTUMN = {"start": "2026-10-25", "end": "2026-10-27", "timezone": "Europe/Berlin", "limit": 50}
+AUTUMN = {"start": "2037-10-25", "end": "2037-10-27", "timezone": "Europe/Berlin", "limit": 50}
 
 
 @pytest.fixture
@@ -41,16 +41,16 @@ def test_suggestion_is_an_event_that_other_programs_read(two_attendees, client):
     before = datetime.now(UTC).replace(microsecond=0)
 
     response = client.get(
-        "/suggestions", {"attendees": two_attendees, "timezone": "Europe/Berlin", "format": "ics", **WEEK}
+        "/suggestions", {"attendees": two_attendees, "timezone": "Europe/Berlin", "format": "ics", **FUTURE_WEEK}
     )
 
     assert response.status_code == 200
     assert response["Content-Type"] == "text/calendar; charset=utf-8"
-    assert response["Content-Disposition"] == 'attachment; filename="meeting-2026-11-23.ics"'
+    assert response["Content-Disposition"] == 'attachment; filename="meeting-2037-11-23.ics"'
     assert "Accept" in response["Vary"]
     (event,) = events(response.text)
-    assert "DTSTART:20261123T090000Z\r\n" in response.text  # calendar apps convert UTC to their user's time zone
-    assert "DTEND:20261123T100000Z\r\n" in response.text
+    assert "DTSTART:20371123T090000Z\r\n" in response.text  # calendar apps convert UTC to their user's time zone
+    assert "DTEND:20371123T100000Z\r\n" in response.text
     assert "VTIMEZONE" not in response.text
     assert before <= event.dtstamp.value <= datetime.now(UTC)
     assert event.summary.value == "Meeting with Ann and Bob"
@@ -60,7 +60,7 @@ def test_suggestion_is_an_event_that_other_programs_read(two_attendees, client):
 
 
 def test_index_picks_one_suggestion(two_attendees, client):
-    query: dict[str, Any] = {"attendees": two_attendees, "limit": 2, "format": "ics", **WEEK}
+    query: dict[str, Any] = {"attendees": two_attendees, "limit": 2, "format": "ics", **FUTURE_WEEK}
 
     both = events(client.get("/suggestions", query).text)
     second = events(client.get("/suggestions", {**query, "index": 1}).text)
@@ -76,7 +76,7 @@ def test_organizer_sends_an_invitation(two_attendees, client, method):
         "attendees": two_attendees,
         "title": "Lunch, at noon; \u00fcber\\all",
         "organizer": two_attendees[1].upper(),
-        **WEEK,
+        **FUTURE_WEEK,
     }
 
     response = getattr(client, method)("/suggestions", query, format="json", headers={"Accept": ICS})
@@ -95,7 +95,8 @@ def test_organizer_sends_an_invitation(two_attendees, client, method):
 
 def test_several_suggestions_are_not_an_invitation(two_attendees, client):
     response = client.get(
-        "/suggestions", {"attendees": two_attendees, "organizer": two_attendees[0], "limit": 2, "format": "ics", **WEEK}
+        "/suggestions",
+        {"attendees": two_attendees, "organizer": two_attendees[0], "limit": 2, "format": "ics", **FUTURE_WEEK},
     )
 
     assert response.text.count("BEGIN:VEVENT") == 2
@@ -135,7 +136,7 @@ def test_bad_title_or_organizer_returns_400(client, extra, errors):
 
 
 def test_post_returns_an_event_for_each_suggestion(two_attendees, client):
-    query = {"attendees": two_attendees, "limit": 5, "step": 30, **WEEK}
+    query = {"attendees": two_attendees, "limit": 5, "step": 30, **FUTURE_WEEK}
 
     response = client.post("/suggestions", query, format="json", headers={"Accept": ICS})
 
@@ -149,7 +150,7 @@ def test_post_returns_an_event_for_each_suggestion(two_attendees, client):
 
 def test_uid_depends_on_the_attendees_and_the_time(two_attendees, client):
     def uids(**params: Any) -> list[str]:
-        response = client.get("/suggestions", {"attendees": two_attendees, "format": "ics", **WEEK, **params})
+        response = client.get("/suggestions", {"attendees": two_attendees, "format": "ics", **FUTURE_WEEK, **params})
         return [event.uid.value for event in events(response.text)]
 
     first, second = uids(limit=2)
@@ -157,7 +158,7 @@ def test_uid_depends_on_the_attendees_and_the_time(two_attendees, client):
     assert uids() == uids(timezone="Asia/Kathmandu") == uids(names="false") == [first]
     assert uids(prefer="last") == [second]
     assert uids(duration=30) != [first]
-    assert uids(attendees=two_attendees[:1], start="2026-11-23T09:00:00Z") != [first]
+    assert uids(attendees=two_attendees[:1], start="2037-11-23T09:00:00Z") != [first]
 
 
 def test_event_names_optional_and_missing_attendees(two_attendees, store_user, client):
@@ -168,7 +169,7 @@ def test_event_names_optional_and_missing_attendees(two_attendees, store_user, c
         "organizer": guest,
         "min_attendees": 1,
         "prefer": "last",
-        **WEEK,
+        **FUTURE_WEEK,
     }
 
     (event,) = events(client.get("/suggestions", {**query, "format": "ics"}).text)
@@ -183,7 +184,7 @@ def test_event_names_optional_and_missing_attendees(two_attendees, store_user, c
 def test_names_false_omits_all_attendees(two_attendees, client):
     response = client.get(
         "/suggestions",
-        {"attendees": two_attendees, "organizer": two_attendees[0], "names": "false", "format": "ics", **WEEK},
+        {"attendees": two_attendees, "organizer": two_attendees[0], "names": "false", "format": "ics", **FUTURE_WEEK},
     )
 
     assert attendee_roles(*events(response.text)) == {}
@@ -191,7 +192,11 @@ def test_names_false_omits_all_attendees(two_attendees, client):
 
 
 def test_calendar_without_suggestions_gives_the_reason(two_attendees, store_user, client):
-    query: dict[str, Any] = {"attendees": [*two_attendees, store_user("cyd", "monday 20-21")], "format": "ics", **WEEK}
+    query: dict[str, Any] = {
+        "attendees": [*two_attendees, store_user("cyd", "monday 20-21")],
+        "format": "ics",
+        **FUTURE_WEEK,
+    }
 
     apart = ical_parsers.parse_calendar(client.get("/suggestions", query).text)
     short = ical_parsers.parse_calendar(
@@ -219,7 +224,7 @@ def test_calendar_with_too_many_names_returns_400(store_user, availability, clie
     many = [f"user{number}@example.org" for number in range(201)]
     lines = [json.dumps({"email": email, "name": "Somebody", "week": "f" * 42}) for email in many]
     assert run("user_service", "import_users", "-", stdin="\n".join(lines)).code == 0
-    query = {"attendees": many, "organizer": many[0], "names": True, "limit": 50, **WEEK}
+    query = {"attendees": many, "organizer": many[0], "names": True, "limit": 50, **FUTURE_WEEK}
 
     rejected = client.post("/suggestions?format=ics", query, format="json")
     subset = client.post("/suggestions?format=ics", query | {"limit": 49}, format="json")

@@ -14,6 +14,10 @@ SendQuery = Callable[..., Any]  # the fixtures `common` and `suggest`
 MONDAY = "2026-11-23"
 DAY = {"start": MONDAY, "end": "2026-11-24"}
 WEEK = {"start": MONDAY, "end": "2026-11-30"}
+# For suggestions, which are never past.
+FUTURE_MONDAY = "2037-11-23"
+FUTURE_DAY = {"start": FUTURE_MONDAY, "end": "2037-11-24"}
+FUTURE_WEEK = {"start": FUTURE_MONDAY, "end": "2037-11-30"}
 
 
 def get_local_noon() -> datetime:

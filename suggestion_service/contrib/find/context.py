@@ -6,7 +6,6 @@ from dataclasses import replace
 from datetime import date
 from typing import Any, NamedTuple
 
-from django.utils import timezone
 from django.utils.translation import gettext
 
 from common.contrib.pages.summary import MeetingSummary
@@ -97,7 +96,6 @@ def build_result_context(form: FindForm, suggestions: Suggestions, visitor: Visi
         "start": to_local(window.start, window.tz),
         "end": to_local(window.end, window.tz),
         "last_day": to_local(window.end - 1, window.tz),
-        "is_past": timezones.from_epoch_minutes(window.end) <= timezone.now(),
         "ranges": [item for item in ranges if item["starts"]],
         "series_list": [item for item in series_list if item["starts"]],
         "has_only_current_time": bool(found) and not any(item["starts"] for item in found),

@@ -10,7 +10,7 @@ from hypothesis import strategies as st
 from common.domain.timezones import format_rfc3339
 from tests.support.factories import ALWAYS
 from tests.support.queries import list_common_intervals
-from tests.support.reference_model import DAY, dst_transitions, local_time, minute
+from tests.support.reference_model import DAY, dst_transitions, minute
 
 EVENING = datetime.fromisoformat("2030-01-07T21:22:00+01:00")
 
@@ -35,22 +35,21 @@ def fetch_segments(client, ann):
 @pytest.mark.parametrize(
     ("start", "end", "expected_start"),
     [
-        ("2030-01-07", "2030-01-09", "2030-01-07T22:00+01:00"),
-        ("2030-01-01", "2030-01-08", "2030-01-07T22:00+01:00"),
-        ("2030-01-07T21:21:00+01:00", "2030-01-09", "2030-01-07T22:00+01:00"),
-        ("2030-01-07T21:22:00+01:00", "2030-01-09", "2030-01-07T21:22+01:00"),
-        ("2030-01-01", "2030-01-07", "2030-01-01T00:00+01:00"),  # ended before today
+        ("2030-01-07", "2030-01-09", "2030-01-07T21:22+01:00"),
+        ("2030-01-01", "2030-01-08", "2030-01-07T21:22+01:00"),
+        ("2030-01-07T21:21:00+01:00", "2030-01-09", "2030-01-07T21:22+01:00"),
+        ("2030-01-07T21:23:00+01:00", "2030-01-09", "2030-01-07T21:23+01:00"),
     ],
 )
-def test_window_that_has_begun_starts_at_the_next_full_hour(fetch_segments, start, end, expected_start):
+def test_window_that_has_begun_starts_now(fetch_segments, start, end, expected_start):
     result = fetch_segments(EVENING, start=start, end=end)
 
     assert result["window"][0] == result["segments"][0][0] == minute(expected_start)
 
 
 @pytest.mark.parametrize("extra", [{}, {"run_over": 60}, {"repeat": "weekly"}])
-@pytest.mark.parametrize("end", ["2030-01-07T00:01:00+01:00", "2030-01-07T21:46:00+01:00"])
-def test_window_that_ends_today_can_be_empty_and_blames_nobody(fetch_segments, end, extra):
+@pytest.mark.parametrize("end", ["2030-01-06T12:00:00+01:00", "2030-01-07T21:22:00+01:00"])
+def test_window_that_has_ended_is_empty_and_blames_nobody(fetch_segments, end, extra):
     result = fetch_segments(EVENING, start="2030-01-06", end=end, **extra)
 
     assert result["window"][:2] == [minute(end)] * 2
@@ -59,7 +58,7 @@ def test_window_that_ends_today_can_be_empty_and_blames_nobody(fetch_segments, e
 
 @settings(max_examples=40, suppress_health_check=[HealthCheck.function_scoped_fixture])
 @given(dst_transitions(), st.integers(-DAY * 60, DAY * 60), st.integers(-2 * DAY, 90), st.integers(1, 3 * DAY))
-def test_no_time_of_a_current_window_is_past(fetch_segments, transition, seconds, offset, length):
+def test_window_loses_only_its_past_time(fetch_segments, transition, seconds, offset, length):
     tz, change = transition
     now = datetime.fromtimestamp(change * 60, UTC) + timedelta(seconds=seconds)
     start = change + seconds // 60 + offset
@@ -69,11 +68,7 @@ def test_no_time_of_a_current_window_is_past(fetch_segments, transition, seconds
     result = fetch_segments(now, timezone=tz.key, start=format_rfc3339(start, tz), end=format_rfc3339(end, tz))
 
     free = [at for since, until, _ in result["segments"] for at in range(since, until)]
-    if start * 60 >= now.timestamp() or local_time(end - 1, tz).date() < now.astimezone(tz).date():
-        assert free == list(range(start, end))
-    else:
-        full_hours = (at for at in range(start, end) if at * 60 >= now.timestamp() and not local_time(at, tz).minute)
-        assert free == list(range(next(full_hours, end), end))
+    assert free == [at for at in range(start, end) if at * 60 >= now.timestamp()]
 
 
 def test_common_time_lists_the_past(common, ann):

@@ -11,7 +11,7 @@ from tests.support.factories import StoreUser, email
 from tests.support.servers import Service
 
 ANN, BOB = map(email, ("ann", "bob"))
-WINDOW = ["--start", "2026-11-23", "--end", "2026-11-24"]
+WINDOW = ["--start", "2037-11-23", "--end", "2037-11-24"]
 
 
 @pytest.fixture(autouse=True)
@@ -30,7 +30,7 @@ def test_pipes_get_lines_with_tabs() -> None:
 
     assert (output.code, output.err) == (0, "")
     assert output.out == (
-        "day\tstart\tend\tfree\tmissing\nmonday\t2026-11-23T10:00+00:00\t2026-11-23T11:00+00:00\t2\t\n"
+        "day\tstart\tend\tfree\tmissing\nmonday\t2037-11-23T10:00+00:00\t2037-11-23T11:00+00:00\t2\t\n"
     )
 
 
@@ -73,24 +73,24 @@ def test_the_longest_common_time_is_printed_if_it_is_too_short() -> None:
     assert (output.code, output.out) == (0, "")
     assert output.err.splitlines() == [
         "Nothing found: the longest common time, 60 minutes, is too short.",
-        "For 60 minutes: Monday, 2026-11-23T10:00+00:00",
+        "For 60 minutes: Monday, 2037-11-23T10:00+00:00",
     ]
 
 
 def test_align_uses_the_time_zone() -> None:
     aligned = ["--align", "60", "--timezone", "Asia/Kathmandu"]
 
-    assert "\t2026-11-23T15:00+05:45\t" in suggest(ANN, *aligned).out
+    assert "\t2037-11-23T15:00+05:45\t" in suggest(ANN, *aligned).out
     assert suggest(ANN, *aligned, "--duration", "120").err == (
         "Nothing found: counted from a start on a multiple of 60 minutes, the longest common time, 105 minutes, "
-        "is too short.\nFor 105 minutes: Monday, 2026-11-23T15:00+05:45\n"
+        "is too short.\nFor 105 minutes: Monday, 2037-11-23T15:00+05:45\n"
     )
 
 
 @pytest.mark.parametrize(("timezone", "local_times"), [("Asia/Calcutta", []), ("UTC", ["  Kolkata 09:00"])])
 def test_series_shows_the_local_time_once_for_each_other_time_zone(store_user, timezone, local_times):
     attendees = [store_user(city.lower(), "monday 09-10", timezone=f"Asia/{city}") for city in ("Calcutta", "Kolkata")]
-    series = ["--repeat", "weekly", "--start", "2026-11-23", "--end", "2026-12-07", "--timezone", timezone]
+    series = ["--repeat", "weekly", "--start", "2037-11-23", "--end", "2037-12-07", "--timezone", timezone]
 
     assert call("suggest", *attendees, *series).out.splitlines()[2:] == local_times
 

@@ -10,7 +10,7 @@ from suggestion_service.models import Criteria
 from tests.support.commands import call
 from tests.support.factories import StoreUser, email
 from tests.support.meetings import Situation, list_candidates, situations
-from tests.support.queries import WEEK, SendQuery, summarize_alternatives
+from tests.support.queries import FUTURE_WEEK, SendQuery, summarize_alternatives
 
 
 @pytest.fixture
@@ -24,7 +24,7 @@ def three_attendees(store_user: StoreUser) -> list[str]:
 
 
 def test_an_empty_result_has_alternatives(three_attendees: list[str], suggest: SendQuery) -> None:
-    result = suggest(*three_attendees, **WEEK)
+    result = suggest(*three_attendees, **FUTURE_WEEK)
 
     assert (result["suggestions"], result["empty_reason"]) == ([], "no_overlap")
     assert summarize_alternatives(result) == [
@@ -32,8 +32,8 @@ def test_an_empty_result_has_alternatives(three_attendees: list[str], suggest: S
         ("tuesday 14:00-15:00", [email("bob")]),
     ]
     assert result["alternatives"][0] == {
-        "start": "2026-11-23T10:00:00+00:00",
-        "end": "2026-11-23T11:00:00+00:00",
+        "start": "2037-11-23T10:00:00+00:00",
+        "end": "2037-11-23T11:00:00+00:00",
         "day": "monday",
         "available_count": 2,
         "available": [email("ann"), email("bob")],
@@ -47,8 +47,8 @@ def test_a_shorter_meeting_is_an_alternative(
     ann, bob, _ = three_attendees
     dan = store_user("dan", "monday 11:30-15")
 
-    assert summarize_alternatives(suggest(ann, bob, duration=180, **WEEK)) == [("monday 10:00-12:00", [])]
-    assert summarize_alternatives(suggest(ann, bob, dan, **WEEK)) == [
+    assert summarize_alternatives(suggest(ann, bob, duration=180, **FUTURE_WEEK)) == [("monday 10:00-12:00", [])]
+    assert summarize_alternatives(suggest(ann, bob, dan, **FUTURE_WEEK)) == [
         ("monday 10:00-11:00", [dan]),
         ("monday 11:30-12:00", []),
     ]
@@ -59,29 +59,29 @@ def test_no_second_request_is_sent_after_the_deadline(
 ) -> None:
     settings.AVAILABILITY_SERVICE_SECONDS = 1e-6
 
-    assert suggest(*three_attendees, **WEEK)["alternatives"] == []
+    assert suggest(*three_attendees, **FUTURE_WEEK)["alternatives"] == []
 
 
 def test_a_result_with_suggestions_has_no_alternatives(three_attendees: list[str], suggest: SendQuery) -> None:
-    assert "alternatives" not in suggest(*three_attendees[:2], **WEEK)
+    assert "alternatives" not in suggest(*three_attendees[:2], **FUTURE_WEEK)
 
 
 def test_two_attendees_without_common_time_have_no_alternative(three_attendees: list[str], suggest: SendQuery) -> None:
-    assert suggest(*three_attendees[1:], **WEEK)["alternatives"] == []
+    assert suggest(*three_attendees[1:], **FUTURE_WEEK)["alternatives"] == []
 
 
 def test_an_alternative_without_names_has_counts(three_attendees: list[str], suggest: SendQuery) -> None:
-    first, _ = suggest(*three_attendees, names="false", **WEEK)["alternatives"]
+    first, _ = suggest(*three_attendees, names="false", **FUTURE_WEEK)["alternatives"]
 
     assert first.keys() == {"start", "end", "day", "available_count"}
 
 
 def test_the_command_prints_alternatives(three_attendees: list[str]) -> None:
-    output = call("suggest", *three_attendees, "--start", "2026-11-23", "--end", "2026-11-30")
+    output = call("suggest", *three_attendees, "--start", "2037-11-23", "--end", "2037-11-30")
 
     assert output.err.splitlines()[-2:] == [
-        "Without fay@example.org: Monday, 2026-11-23T10:00+00:00",
-        "Without bob@example.org: Tuesday, 2026-11-24T14:00+00:00",
+        "Without fay@example.org: Monday, 2037-11-23T10:00+00:00",
+        "Without bob@example.org: Tuesday, 2037-11-24T14:00+00:00",
     ]
 
 
@@ -104,8 +104,8 @@ def test_an_alternative_has_at_least_half_of_the_attendees(store_user: StoreUser
     trio = [store_user(name, "monday 09-10") for name in ("ann", "bob", "cyd")]
     pair = [store_user(name, "tuesday 09-10") for name in ("dee", "eve")]
 
-    assert summarize_alternatives(suggest(*trio, *pair, **WEEK)) == [("monday 09:00-10:00", pair)]
-    assert summarize_alternatives(suggest(*trio[:2], *pair, **WEEK)) == [
+    assert summarize_alternatives(suggest(*trio, *pair, **FUTURE_WEEK)) == [("monday 09:00-10:00", pair)]
+    assert summarize_alternatives(suggest(*trio[:2], *pair, **FUTURE_WEEK)) == [
         ("monday 09:00-10:00", pair),
         ("tuesday 09:00-10:00", trio[:2]),
     ]
@@ -117,7 +117,7 @@ def test_one_shorter_meeting_is_the_last_of_three_alternatives(store_user: Store
     bob = store_user("bob", "monday 09-10", "wednesday 09-10", *together)
     cyd = store_user("cyd", "tuesday 09-10", "wednesday 09-10", *together)
 
-    assert summarize_alternatives(suggest(ann, bob, cyd, limit=5, **WEEK)) == [
+    assert summarize_alternatives(suggest(ann, bob, cyd, limit=5, **FUTURE_WEEK)) == [
         ("monday 09:00-10:00", [cyd]),
         ("tuesday 09:00-10:00", [bob]),
         ("thursday 09:00-09:30", []),

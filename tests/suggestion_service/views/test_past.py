@@ -29,12 +29,12 @@ def list_starts(meetings):
     [{}, {"prefer": "random"}, {"prefer": "last"}, {"prefer": "best", "stretches": "true"}, {"repeat": "weekly"}],
     ids=str,
 )
-def test_suggestions_for_today_start_at_the_next_full_hour(suggest, ann, now, params):
+def test_suggestions_for_today_start_within_the_next_hour(suggest, ann, now, params):
     result = suggest(ann, start=now.date(), limit=500, **params)
 
     first = min(list_starts(result["suggestions"]))
     assert now <= first <= datetime.now(UTC) + timedelta(hours=1)
-    assert (first.minute, first.isoformat()) == (0, result["start"])
+    assert now <= datetime.fromisoformat(result["start"]) <= first
 
 
 def test_alternatives_are_not_past(suggest, ann, store_user, now):
@@ -46,9 +46,11 @@ def test_alternatives_are_not_past(suggest, ann, store_user, now):
     assert start >= now
 
 
+@pytest.mark.parametrize("days", [0, 1, 365])
 @pytest.mark.parametrize("params", [{}, {"repeat": "weekly"}, {"stretches": "true"}], ids=str)
-def test_window_without_time_left_has_no_suggestion_and_no_blocker(suggest, ann, client, now, params):
-    window = {"start": now.date(), "end": now.replace(hour=11).isoformat(), **params}
+def test_window_without_time_left_has_no_suggestion_and_no_blocker(suggest, ann, client, now, params, days):
+    day = now - timedelta(days=days)
+    window = {"start": day.date(), "end": day.replace(hour=11).isoformat(), **params}
 
     result = suggest(ann, **window)
 
@@ -58,18 +60,13 @@ def test_window_without_time_left_has_no_suggestion_and_no_blocker(suggest, ann,
     assert Calendar.from_ical(calendar.content).events == []
 
 
-def test_command_says_that_no_time_is_left(ann, now):
-    output = call("suggest", ann, "--start", str(now.date()), "--end", now.replace(hour=11).isoformat())
+@pytest.mark.parametrize("days", [0, 1, 365])
+def test_command_says_that_no_time_is_left(ann, now, days):
+    day = now - timedelta(days=days)
+
+    output = call("suggest", ann, "--start", str(day.date()), "--end", day.replace(hour=11).isoformat())
 
     assert (output.out, output.err) == ("", "Nothing found: no time is left in this period.\n")
-
-
-def test_window_that_ended_before_today_has_past_suggestions(suggest, ann, now):
-    yesterday = now.date() - timedelta(days=1)
-
-    [start] = list_starts(suggest(ann, start=yesterday, end=now.date())["suggestions"])
-
-    assert (start.date(), start.hour) == (yesterday, 0)
 
 
 def test_first_meeting_still_identifies_a_series_that_has_begun(suggest, ann, now):

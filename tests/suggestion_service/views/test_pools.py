@@ -20,7 +20,7 @@ from tests.support.commands import call
 from tests.support.factories import StoreUser, email
 from tests.support.servers import Service
 
-MONDAY = {"start": "2026-11-23", "end": "2026-11-24", "timezone": "UTC"}
+MONDAY = {"start": "2037-11-23", "end": "2037-11-24", "timezone": "UTC"}
 
 
 @pytest.fixture
@@ -80,20 +80,20 @@ def test_pools_need_enough_attendees(send_query: Any) -> None:
 def test_same_room_serves_all_dates_of_a_series(send_query: Any, users: Service, store_user: StoreUser) -> None:
     for name in ("big", "old"):
         store_user(name, "monday 09-12")
-    for name, day in {"red": "2026-11-30", "big": "2026-12-07", "old": "2026-12-14"}.items():
+    for name, day in {"red": "2037-11-30", "big": "2037-12-07", "old": "2037-12-14"}.items():
         requests.put(f"{users.url}/users/{email(name)}/overrides/{day}", json={"intervals": []}, timeout=30)
-    series = {"repeat": "weekly", "end": "2026-12-12", "step": 60, "align": 60}
+    series = {"repeat": "weekly", "end": "2037-12-12", "step": 60, "align": 60}
 
     [actual] = send_query(pool("red", "big", "old"), **series)["suggestions"]
     [both] = send_query(pool("red", "big", "old", min_attendees=2), **series)["suggestions"]
 
-    assert (actual["available"], actual["skipped"], actual["until"]) == ([email("eve"), email("old")], [], "2026-12-07")
+    assert (actual["available"], actual["skipped"], actual["until"]) == ([email("eve"), email("old")], [], "2037-12-07")
     rooms = {*both["available"]} - {email("eve")}
     assert rooms in ({email("big"), email("old")}, {email("red"), email("old")})
     assert len(both["skipped"]) == 1
     assert actual["absences"] == {
-        email("big"): ["2026-12-07"],
-        email("red"): ["2026-11-23", "2026-11-30", "2026-12-07"],
+        email("big"): ["2037-12-07"],
+        email("red"): ["2037-11-23", "2037-11-30", "2037-12-07"],
     }
 
 

@@ -14,7 +14,7 @@ from tests.support.factories import ALWAYS, StoreUser
 from tests.support.meetings import Situation, attendance_by_minute, list_candidates, situations
 from tests.support.queries import SendQuery
 
-WEEK = {"start": "2026-11-23", "end": "2026-11-30", "stretches": "true"}
+WEEK = {"start": "2037-11-23", "end": "2037-11-30", "stretches": "true"}
 UTC = get_timezone("UTC")
 HOUR, DAY = 60, 1440
 
@@ -81,7 +81,7 @@ def test_an_evening_past_midnight_stays_whole() -> None:
 def test_calendar_files_have_single_meetings(group: list[str], client: APIClient, suggest: SendQuery) -> None:
     response = client.get("/suggestions", {"attendees": group, "format": "ics", **WEEK})
 
-    assert b"DTSTART:20261123T190000Z\r\nDTEND:20261123T200000Z" in response.content
+    assert b"DTSTART:20371123T190000Z\r\nDTEND:20371123T200000Z" in response.content
 
 
 @given(situations())

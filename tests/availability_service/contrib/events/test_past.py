@@ -30,10 +30,10 @@ def list_free_time(client, users):
     return list_free_time
 
 
-def test_hours_that_have_begun_start_at_the_next_full_hour(list_free_time):
+def test_hours_that_have_begun_start_now(list_free_time):
     free = list_free_time("2030-01-07T09:22Z", "09:00", "12:00")
 
-    assert free == [(minute("2030-01-07T10:00Z"), minute("2030-01-07T12:00Z"))]
+    assert free == [(minute("2030-01-07T09:22Z"), minute("2030-01-07T12:00Z"))]
 
 
 def test_hours_that_have_not_begun_are_complete(list_free_time):

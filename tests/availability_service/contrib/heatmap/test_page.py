@@ -54,6 +54,7 @@ def test_a_first_visit_shows_the_form(client: APIClient) -> None:
     assert all(address.startswith("/static/") for address in find_loaded_urls(page.text))
 
 
+@pytest.mark.time_machine("2026-11-22T00:00Z")  # past hours are never the best
 def test_a_query_in_the_url_shows_the_map(store_user: StoreUser, client: APIClient) -> None:
     page = client.get(
         PATH, {"attendees": [store_user("ann", "monday 09-12"), store_user("bob", "monday 11-13")], **WEEK}
@@ -81,6 +82,7 @@ def test_a_query_that_the_form_cannot_express_leaves_it_empty(
     assert "errorlist" not in read_markup(page)
 
 
+@pytest.mark.time_machine("2026-11-22T00:00Z")  # past hours are never the best
 def test_buffer_in_the_url_is_applied(store_user: StoreUser, client: APIClient, users: Service) -> None:
     ann = store_user("ann", "monday 09-12")
     call = {"kind": "busy", "intervals": [{"start": "2026-11-23T09:00:00Z", "end": "2026-11-23T10:00:00Z"}]}

@@ -12,7 +12,7 @@ import time_machine
     [
         ("2030-01-07T09:22Z", ["Tue 8 Jan 09:00 to 10:00: 1 of 2 free"]),
         ("2030-01-08T09:22Z", []),
-        ("2030-01-09T00:00Z", ["Mon 7 Jan 09:00 to 10:00: 2 of 2 free"]),  # a query about the past
+        ("2030-01-09T00:00Z", []),
     ],
 )
 def test_best_hours_are_not_past(client, store_user, now, expected):

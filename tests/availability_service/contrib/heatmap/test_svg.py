@@ -62,6 +62,7 @@ def get_areas(image: ET.Element) -> list[Area]:
     return areas
 
 
+@pytest.mark.time_machine("2026-11-22T00:00Z")  # past hours are never the best
 def test_cells_match_the_json(store_user: StoreUser, draw: Draw, client: APIClient) -> None:
     group = store_user("ann", "monday 09-12"), store_user("raj", "monday 15-18", timezone="Asia/Kathmandu")
 
@@ -79,6 +80,7 @@ def test_cells_match_the_json(store_user: StoreUser, draw: Draw, client: APIClie
         assert f"h{(free * 9 + 1) // 2}" in cell.attrib["class"].split()
 
 
+@pytest.mark.time_machine("2026-11-22T00:00Z")  # past hours are never the best
 def test_image_has_a_title_and_description_for_screen_readers(store_user: StoreUser, draw: Draw) -> None:
     image = draw(store_user("ann", "monday 09-11"), **MONDAY)
 
@@ -89,6 +91,7 @@ def test_image_has_a_title_and_description_for_screen_readers(store_user: StoreU
     assert description == "Best is Mon 23 Nov 09:00 to 10:00: 1 of 1 free. There are 2 such hours."
 
 
+@pytest.mark.time_machine("2026-11-22T00:00Z")  # past hours are never the best
 def test_best_hours_are_those_in_which_the_meeting_is_possible(store_user: StoreUser, draw: Draw) -> None:
     """More attendees are free at 9:00, but the teacher is missing."""
     teacher, *others = (
@@ -107,7 +110,7 @@ def test_no_hour_is_best_if_no_one_is_free(store_user: StoreUser, draw: Draw) ->
     image = draw(store_user("ann"), **MONDAY)
 
     assert not [cell for cell in get_hours(image) if "best" in cell.attrib["class"]]
-    assert "No one is free for a whole hour." in [element.text for element in image.iter("desc")]
+    assert "No one is free for a whole upcoming hour." in [element.text for element in image.iter("desc")]
 
 
 @pytest.mark.parametrize(

@@ -7,6 +7,7 @@ import requests
 
 from tests.support.commands import call
 from tests.support.factories import email
+from tests.support.queries import put_resource
 
 ANN = email("ann")
 
@@ -22,14 +23,20 @@ def add_unread_calendar(users):
 
 
 @pytest.mark.parametrize("options", [[], ["--repeat", "weekly"], ["--duration", "180"]])
-def test_incomplete_calendar_only_adds_a_line_to_standard_error(users, options):
-    arguments = ["suggest", ANN, "--start", "2020-01-06", *options]  # the past is never blocked
+def test_incomplete_calendar_only_adds_a_line_to_standard_error(users, store_user, options):
+    bob = store_user("bob", "monday 09-11")
+    put_resource(users, ANN, "availability", {"intervals": []})  # so the calendar blocks no free time
+    arguments = ["suggest", ANN, bob, "--min-attendees", "1", "--start", "2030-01-07", *options]
     before = call(*arguments)
     add_unread_calendar(users)
 
     as_text, as_json = call(*arguments), call(*arguments, "--json")
 
-    assert as_text == (0, before.out, f"A calendar of Ann has not been synced yet.\n{before.err}")
+    assert as_text == (
+        0,
+        before.out,
+        f"A calendar of Ann has not been read, so none of their time is free.\n{before.err}",
+    )
     assert (json.loads(as_json.out)["calendars"]["unread"], as_json.err) == ([ANN], "")
 
 

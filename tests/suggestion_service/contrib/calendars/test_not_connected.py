@@ -1,10 +1,10 @@
 """Attendees without a calendar in the result."""
 
-from tests.support.queries import WEEK, put_resource
+from tests.support.queries import FUTURE_WEEK, put_resource
 
 
 def test_attendee_without_a_calendar_is_not_connected(suggest, store_user, users):
     ann, bob = store_user("ann", "monday 09-12"), store_user("bob", "monday 09-12")
     put_resource(users, ann, "calendars/work", {"kind": "busy", "intervals": []})
 
-    assert suggest(ann, bob, **WEEK)["calendars"]["not_connected"] == [bob]
+    assert suggest(ann, bob, **FUTURE_WEEK)["calendars"]["not_connected"] == [bob]

@@ -352,10 +352,10 @@ def test_past_hours_of_today_are_omitted(store_user: StoreUser, availability: Se
     assert f"1 hour · {now.tzinfo} Nothing found: no time is left in this period." in page_text(over)
 
 
-def test_times_of_past_days_cannot_be_booked(two_attendees: list[str], find: Find) -> None:
+def test_search_of_past_days_says_that_no_time_is_left(two_attendees: list[str], find: Find) -> None:
     page = find(attendees=two_attendees, **WEEK | {"start": "2026-11-23", "last_day": "2026-11-29"})
 
-    assert "Mon 23 Nov, between 10:00 and 12:00 Both can come This time has passed." in page_text(page)
+    assert "Nothing found: no time is left in this period." in page_text(page)
     assert links(page, "Book") == links(page, "Add to my calendar") == []
 
 
