@@ -122,6 +122,27 @@ def test_calendar_file_is_uploaded_and_removed(
     assert fetch(system, ann, "calendars") == []
 
 
+def test_calendars_are_added_under_their_suggested_names(
+    system: System, ann: str, week: str, open_page: OpenPage, tmp_path: Path
+) -> None:
+    file = tmp_path / "my.ics"
+    file.write_bytes(FILE)
+    page = open_page(f"{week}/calendars")
+    page.get_by_text("From a file", exact=True).click()
+    page.locator("#upload_file").set_input_files(file)
+    page.get_by_role("button", name="Add", exact=True).click()
+    expect_saved(page)
+
+    for name in ("Calendar 2", "Calendar 3"):
+        page.get_by_text("Google, Outlook and others, by link").click()
+        page.locator("#feed_url").fill(f"{system.users}/missing.ics")
+        page.get_by_role("button", name="Add", exact=True).click()
+        expect(page.get_by_label(f"Remove: {name}", exact=True)).to_be_visible()
+
+    assert [item["kind"] for item in fetch(system, ann, "calendars")] == ["upload", "feed", "feed"]
+    expect(page.locator("#upload_name")).to_have_value("Calendar")  # a newer file should replace the old one
+
+
 def test_calendars_are_accessible_with_and_without_errors(
     system: System, ann: str, week: str, open_page: OpenPage
 ) -> None:

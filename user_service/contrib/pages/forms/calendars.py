@@ -1,5 +1,7 @@
 """The forms that add or replace a calendar, one for each kind, and the form for a new password."""
 
+from collections.abc import Mapping
+from itertools import count
 from typing import Any, ClassVar, Self, cast
 
 from django import forms
@@ -83,6 +85,18 @@ class CalendarForm(SerializerForm):
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, auto_id=f"{self.kind}_%s", **kwargs)
+
+    def suggest_name(self, calendars: Mapping[str, Calendar]) -> None:
+        """Number the suggested name, if one of the user's calendars has it."""
+        name = stem = str(self.fields["name"].initial)
+        numbers = count(2)
+        while name in calendars and not self.is_likely_update_of(calendars[name]):
+            name = f"{stem} {next(numbers)}"
+        self.fields["name"].initial = name
+
+    def is_likely_update_of(self, calendar: Calendar) -> bool:
+        """Return whether to suggest this calendar's name anyway, so that the user is asked whether to replace it."""
+        return False
 
     def fill_from(self, calendar: Calendar) -> None:
         """Make the form replace this calendar, and keep its settings."""
@@ -250,6 +264,9 @@ class UploadForm(CalendarForm):
         ),
         widget=forms.FileInput({"accept": ".ics,.zip,text/calendar"}),
     )
+
+    def is_likely_update_of(self, calendar: Calendar) -> bool:
+        return calendar.kind == self.kind  # beside a newer file, the old one would keep its outdated times busy
 
     def clean_file(self) -> bytes:
         try:

@@ -139,6 +139,7 @@ class CalendarsPageView(PageView):
             ]
             replaced = calendars.get(self.request.GET.get("replace", ""))
             for form in forms:
+                form.suggest_name(calendars)
                 if replaced and replaced.kind == form.kind:
                     form.fill_from(replaced)
             context.update(
