@@ -23,6 +23,7 @@ from user_service.store.connection import (
     write_all,
 )
 from user_service.store.errors import RedisWarning
+from user_service.store.persistence import has_rewrite_failed
 from user_service.upgrades import layout
 
 logger = logging.getLogger(__name__)
@@ -50,6 +51,11 @@ def get_redis_status() -> RedisStatus:
     # Managed services omit some fields of INFO, or forbid the command.
     try:
         nodes = run_on_primaries("INFO", "memory")
+        if has_rewrite_failed():
+            warnings[RedisWarning.DISK.value] = (
+                "Redis has failed to rewrite its append-only file, so deleted data stays on its disk. "
+                "Make room for a copy of the data, and restart the worker."
+            )
     except RedisRejected as exc:
         nodes = []
         warnings[exc.reason] = str(exc.detail)

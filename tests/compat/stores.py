@@ -18,7 +18,7 @@ from urllib.parse import quote
 import redis
 import requests
 
-from user_service.store.keys import REWRITE_REQUESTED, WORKER_HEARTBEAT
+from user_service.store.keys import REWRITE_ATTEMPT, REWRITE_REQUESTED, WORKER_HEARTBEAT
 
 FOLDER = Path(__file__).with_name("stores")
 NAMES = sorted(path.stem for path in FOLDER.glob("*.redis"))
@@ -64,7 +64,7 @@ def _fetch_responses(client: redis.Redis, url: str) -> str:
 
 def dump(client: redis.Redis) -> list[str]:
     """Return the commands that store all data. The worker's heartbeat and its next rewrite are no data."""
-    keys = set(client.scan_iter()) - {WORKER_HEARTBEAT.encode(), REWRITE_REQUESTED.encode()}
+    keys = set(client.scan_iter()) - {WORKER_HEARTBEAT.encode(), REWRITE_REQUESTED.encode(), REWRITE_ATTEMPT.encode()}
     return [line for key in sorted(keys) for line in _dump_key(key, client)]
 
 

@@ -29,6 +29,7 @@ class CalendarsConfig(AppConfig):
         signals.email_changing.connect(on_email_changing)
 
         signals.demo_calendar_requested.connect(on_demo_calendar_requested)
+        worker.worker_started.connect(on_worker_started)
         worker.repair_due.connect(on_repair_due)
         worker.periodic_tasks_due.connect(on_periodic_tasks_due)
 
@@ -72,6 +73,14 @@ def on_demo_calendar_requested(*, email: str, name: str, busy: Intervals, **kwar
         return False
     save_busy_times(email, name, busy, TentativePolicy.BUSY)
     return True
+
+
+def on_worker_started(*, run_once: bool, **kwargs: Any) -> None:
+    """Repeat a failed rewrite after a restart, because the operator may have fixed its cause."""
+    from user_service.contrib.calendars.erasure import retry_without_waiting  # noqa: PLC0415
+
+    if not run_once:  # a cron job must not try every minute
+        retry_without_waiting()
 
 
 def on_repair_due(*, page: list[Any], **kwargs: Any) -> None:

@@ -15,7 +15,9 @@ from user_service.exceptions import UnknownUser
 from user_service.management.inspection import Section
 from user_service.models import User
 from user_service.services.deletion import delete_record, get_users_to_delete, remove_references
-from user_service.store.persistence import has_replicas, rewrite_append_only_files
+from user_service.store.persistence import forget_failed_rewrites, has_replicas, rewrite_append_only_files
+
+EXIT_NOT_ERASED = 3
 
 
 class Command(ServiceCommand):
@@ -26,10 +28,10 @@ class Command(ServiceCommand):
         "It scans all events and users, to remove them from meetings, polls and sharing lists. It prints the links of\n"
         "events that continue without their organizer. If it is interrupted, run it again.\n"
         "An email that has no user is still removed from these places, such as the address of a guest.\n"
-        "Finally, it makes Redis rewrite its append-only file, and warns if that fails.\n"
+        "Finally, it makes Redis rewrite its append-only file.\n"
         "It first lists their upcoming meetings. On a terminal, it then prompts for confirmation.\n\n"
         "Exit codes: 0 if all are deleted, 1 if some do not exist (the others are deleted) or if you do not confirm,\n"
-        "2 if there is no terminal and --yes is missing."
+        "2 if there is no terminal and --yes is missing, 3 if they are deleted but the rewrite has failed."
     )
 
     def add_arguments(self, parser: CommandParser) -> None:
@@ -93,17 +95,18 @@ class Command(ServiceCommand):
         return records
 
     def _erase_from_disk(self) -> None:
-        """A failure is only a warning, because the exit code tells whether the users are deleted."""
         try:
             with self.warn_if_interrupted("The deleted data may still be in the append-only file of Redis."):
                 rewrite_append_only_files()
+                forget_failed_rewrites()
                 if has_replicas():
                     self.warn("Run BGREWRITEAOF on each replica of Redis, to erase the data from its disk too.")
         except ServiceUnavailable as exc:
-            self.warn(
+            raise CommandError(
                 f"{exc.detail} Fix the cause, and run this command again. "
-                "If a managed Redis forbids BGREWRITEAOF, ask its provider when deleted data leaves the disk."
-            )
+                "If a managed Redis forbids BGREWRITEAOF, ask its provider when deleted data leaves the disk.",
+                returncode=EXIT_NOT_ERASED,
+            ) from None
 
     def _report_orphaned_event(self, email: str, url: str) -> None:
         if not self.as_json and url not in self.organizers_by_url:

@@ -1,0 +1,38 @@
+"""Make a real Redis fail, or take long, while it rewrites its append-only file."""
+
+import os
+import resource
+from collections.abc import Iterator
+from contextlib import contextmanager
+
+from tests.support.servers import Redis, eventually
+
+FREE_BYTES = 500_000
+
+
+def is_rewriting(redis: Redis) -> bool:
+    with redis.client() as client:
+        return bool(client.info("persistence")["aof_rewrite_in_progress"])
+
+
+def count_rewrites(redis: Redis) -> int:
+    return redis.log.count("Background append only file rewriting started")
+
+
+def slow_down_rewrites(redis: Redis, seconds: float) -> None:
+    with redis.client() as client:
+        client.config_set("rdb-key-save-delay", int(seconds * 1_000_000 / client.dbsize()))
+
+
+@contextmanager
+def no_room_for_a_rewrite(redis: Redis) -> Iterator[None]:
+    """Limit the size of Redis's files, so that it accepts writes, but cannot write a copy of its data."""
+    assert redis.process
+    with redis.client() as client:
+        client.set("ballast", os.urandom(2 * FREE_BYTES))
+        client.bgrewriteaof()
+    eventually(lambda: not is_rewriting(redis), "the end of the rewrite")
+    resource.prlimit(redis.process.pid, resource.RLIMIT_CORE, (0, 0))
+    previous = resource.prlimit(redis.process.pid, resource.RLIMIT_FSIZE, (FREE_BYTES, resource.RLIM_INFINITY))
+    yield
+    resource.prlimit(redis.process.pid, resource.RLIMIT_FSIZE, previous)
