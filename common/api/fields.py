@@ -381,6 +381,7 @@ class BookingIdField(serializers.RegexField):
 class BufferField(IntegerField):
     """The minimum gap between two meetings."""
 
-    def __init__(self) -> None:
-        text = "Minutes that attendees need between this meeting and others in their calendars."
-        super().__init__(default=0, min_value=0, max_value=MAX_BUFFER_MINUTES, help_text=text)
+    def __init__(
+        self, help_text: str = "Minutes that attendees need between this meeting and others in their calendars."
+    ) -> None:
+        super().__init__(default=0, min_value=0, max_value=MAX_BUFFER_MINUTES, help_text=help_text)

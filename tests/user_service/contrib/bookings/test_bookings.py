@@ -623,12 +623,33 @@ def test_user_subscribes_to_their_bookings_at_a_secret_url(api_request: Any, cli
     assert api_request("GET", new_url).status_code == 404
 
 
-def test_edit_form_shows_a_single_meeting_in_its_time_zone(book: Any, client: APIClient) -> None:
-    book("one", {"start": "2030-01-07T15:00", "end": "2030-01-07T16:00"}, timezone="Europe/Berlin")
+def get_form_times(client: APIClient, booking_id: str) -> dict[str, str]:
+    page = client.get(f"/bookings/{booking_id}", headers={"Accept": "text/html"}).text
+    return dict(re.findall(r'name="(start|end)" value="(.*?)"', page))
 
-    page = client.get("/bookings/one", headers={"Accept": "text/html"}).text
 
-    assert re.findall(r'name="(?:start|end)" value="(.*?)"', page) == [
-        "2030-01-07T15:00:00+01:00",
-        "2030-01-07T16:00:00+01:00",
-    ]
+@pytest.mark.parametrize("series", [{}, {"repeat": "weekly", "until": "2030-04-30"}], ids=["single", "series"])
+def test_new_date_in_the_edit_form_keeps_the_local_time(book: Any, client: APIClient, series: dict[str, str]) -> None:
+    book("one", {"start": "2030-02-04T15:00", "end": "2030-02-04T16:00"}, timezone="Europe/Berlin", **series)
+
+    edited = {name: time.replace("02-04", "04-08") for name, time in get_form_times(client, "one").items()}
+    saved = book("one", edited, timezone="Europe/Berlin", **series).json()
+
+    assert datetime.fromisoformat(saved["start"]) == datetime.fromisoformat("2030-04-08T15:00+02:00")
+    assert get_form_times(client, "one") == {"start": "2030-04-08T15:00", "end": "2030-04-08T16:00"}
+
+
+def test_edit_form_has_an_offset_in_the_second_pass_of_a_repeated_hour(book: Any, client: APIClient) -> None:
+    saved = book("one", {"start": "2030-10-27T00:30:00Z", "end": "2030-10-27T01:30:00Z"}, timezone="Europe/Berlin")
+
+    times = get_form_times(client, "one")
+
+    assert times == {"start": "2030-10-27T02:30", "end": "2030-10-27T02:30+01:00"}
+    assert book("one", times, timezone="Europe/Berlin").json() == saved.json()
+
+
+def test_help_says_that_a_buffer_keeps_no_later_booking_away(book: Any, client: APIClient) -> None:
+    book("one", hour(9), buffer=15)
+
+    assert "keep no later booking away" in client.get("/bookings/one", headers={"Accept": "text/html"}).text
+    assert book("later", hour(10)).status_code == 201
