@@ -26,8 +26,9 @@ from functools import partial
 
 from common.api.exceptions import ServiceUnavailable
 from common.clock import current_minute
-from common.domain.intervals import FOREVER, Intervals, clip, intersect, merge, subtract
+from common.domain.intervals import FOREVER, Intervals, intersect, merge, subtract
 from common.domain.timezones import MINUTE, get_timezone
+from common.domain.yielding import yield_often
 from user_service.contrib.calendars import store as calendar_store
 from user_service.contrib.calendars.copies import SHORTEST_DAY_MINUTES, exclude_copies
 from user_service.contrib.calendars.models import RESERVATIONS_CALENDAR, Calendar
@@ -52,6 +53,8 @@ from user_service.store.users import MAX_ATTEMPTS
 # How often and how long to wait for a competing request to back off.
 _MAX_POLLS = 40
 _POLL_SECONDS = 0.05
+
+USERS_PER_BATCH = 100  # whose calendars a list has in memory at a time
 
 
 @dataclass(frozen=True, slots=True)
@@ -143,11 +146,18 @@ def get_user_reservations(user: User) -> UserReservations:
 def get_reserved_starts(emails: Sequence[str], start: int, end: int) -> dict[str, list[int]]:
     """Return the events for which any of these users has reservations in a window, each with the starts of those."""
     starts: dict[str, list[int]] = {}
-    for calendar in calendar_store.get_reservations_calendars(emails).values():
-        for reservation in decode_reservations(calendar.reservations):
-            if reservation.start < end and reservation.end > start:
+    for first in range(0, len(emails), USERS_PER_BATCH):
+        calendars = calendar_store.get_reservations_calendars(emails[first : first + USERS_PER_BATCH])
+        for calendar in yield_often(calendars.values()):
+            for reservation in select_reservations(calendar, start, end):
                 starts.setdefault(reservation.event_id, []).append(reservation.start)
     return starts
+
+
+def select_reservations(calendar: Calendar, start: int, end: int) -> list[Reservation]:
+    """Return the reservations that overlap a window. The others, of which there can be thousands, are not decoded."""
+    stored = calendar.reservations
+    return decode_reservations({key: slot for key, slot in stored.items() if slot[0] < end and slot[1] > start})
 
 
 def get_other_reservations(event_id: str, emails: Sequence[str], start: int, end: int) -> dict[str, Intervals]:
@@ -180,9 +190,10 @@ def get_other_busy_intervals(
     if not slots:
         return ()
     own, others = _split_reservations(calendars, event_ids)
-    prior_conflicts = _slots_in_state(own, ReservationState.PRIOR_CONFLICT)
+    prior_conflicts = set(_slots_in_state(own, ReservationState.PRIOR_CONFLICT))
+    prior_time = merge(prior_conflicts)
     own_slots = [slot for slot in _slots_in_state(own, ReservationState.CONFIRMED) if slot not in prior_conflicts]
-    vacated = [(changed_at, slot) for changed_at, slot in past_slots if not clip(prior_conflicts, *slot)]
+    vacated = [(changed_at, slot) for changed_at, slot in past_slots if not intersect([slot], prior_time)]
     reserved = [*(reservation.slot for reservation in own), *others.values()]
 
     first_start, last_end = min(start for start, _ in slots), max(end for _, end in slots)

@@ -1,25 +1,34 @@
 """List the meetings that users cannot attend any more."""
 
-from typing import Any
+from collections.abc import Iterable, Iterator
+from typing import Any, NamedTuple
 
 from common.domain.timezones import get_timezone
 from common.management.base import ServiceCommand
 from user_service.contrib.events.management.inspection import REASONS, USERS_PER_PAGE, summarize_event
 from user_service.contrib.events.models import Event, Slot
+from user_service.contrib.events.models.conflicts import OTHER_MEETING, ConflictReport
 from user_service.contrib.events.services.conflicts import (
-    OTHER_MEETING,
     MeetingOverlap,
-    Unavailability,
-    can_only_overlap,
     compute_overlaps,
-    find_unavailability,
-    iter_upcoming_meetings,
+    find_conflicts,
+    get_upcoming_meetings,
 )
+from user_service.contrib.events.services.meetings import UserMeeting
 from user_service.management.inspection import format_interval, serialize_interval
 from user_service.models import User
 from user_service.store import users
 
 COLUMNS = ("email", "next", "dates", "title", "id or link", "reason")
+
+
+class Unavailability(NamedTuple):
+    """The upcoming slots of a user's meeting that have a conflict for the same reason."""
+
+    user: User
+    event: Event
+    slots: list[Slot]
+    reason: str
 
 
 class Command(ServiceCommand):
@@ -28,18 +37,17 @@ class Command(ServiceCommand):
     help = (
         "List the upcoming meetings at which a user is not free: because of another meeting, an override, a calendar\n"
         "or their weekly availability. Run it after you have changed one of these, or updated the time zone rules.\n"
-        "It scans all users, and changes nothing.\n\n"
+        "It also lists the API bookings that have lost an attendee. It scans all users, and changes nothing.\n\n"
         "Times are in the user's time zone. Anyone who has the link of an event can open it, so share it with care."
     )
 
     def handle(self, *args: Any, **options: Any) -> None:
         overlaps: list[MeetingOverlap] = []
         unavailable: list[Unavailability] = []
-        pages = (list(iter_upcoming_meetings(page)) for page in users.iter_pages(USERS_PER_PAGE))
-        for user, meetings in self.track_pages(pages, "Users with meetings"):
+        pages = map(_check_page, users.iter_pages(USERS_PER_PAGE))
+        for user, meetings, report in self.track_pages(pages, "Users with meetings"):
             overlaps += compute_overlaps(user, meetings)
-            if not can_only_overlap(user, meetings):
-                unavailable += [item for item in find_unavailability(user, meetings) if item.reason != OTHER_MEETING]
+            unavailable += _iter_unavailability(user, meetings, report)
 
         if options["json"]:
             self.write_json(
@@ -52,6 +60,26 @@ class Command(ServiceCommand):
         rows = [_build_overlap_row(pair) for pair in overlaps]
         rows += [_build_row(item.user, item.slots, item.event, REASONS[item.reason]) for item in unavailable]
         self.write_table(COLUMNS, sorted(rows, key=lambda row: row[0]))
+
+
+def _check_page(page: list[User]) -> list[tuple[User, list[UserMeeting], ConflictReport]]:
+    upcoming = get_upcoming_meetings(page)
+    aggregates = {meeting.aggregate.event.id: meeting.aggregate for _, meetings in upcoming for meeting in meetings}
+    report = find_conflicts(aggregates.values(), only={user.email for user in page})
+    return [(user, meetings, report) for user, meetings in upcoming]
+
+
+def _iter_unavailability(
+    user: User, meetings: Iterable[UserMeeting], report: ConflictReport
+) -> Iterator[Unavailability]:
+    """Yield an item for each meeting and reason, except for overlaps, which are listed in pairs."""
+    for meeting in meetings:
+        slots_by_reason: dict[str, list[Slot]] = {}
+        for slot, _email, reason in report.select(meeting.aggregate, meeting.slots, [user.email]):
+            if reason != OTHER_MEETING:
+                slots_by_reason.setdefault(reason, []).append(slot)
+        for reason, slots in slots_by_reason.items():
+            yield Unavailability(user, meeting.event, slots, reason)
 
 
 def _serialize_overlap(pair: MeetingOverlap) -> dict[str, Any]:
