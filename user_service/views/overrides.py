@@ -3,6 +3,7 @@
 import datetime as dt
 from functools import partial
 
+from django.conf import settings
 from drf_spectacular.types import OpenApiTypes
 from drf_spectacular.utils import OpenApiParameter, extend_schema
 from rest_framework import status
@@ -54,6 +55,7 @@ class OverrideListView(ServiceView):
     query_serializer_class = OptionalDateRangeSerializer
     serializer_class = OverrideRangeInputSerializer
     example = {"from": "2030-08-05", "to": "2030-08-23", "intervals": []}
+    related_links = settings.OVERRIDE_LINKS
     item_links = {"overrides.date": "{}"}
     scopes = {"GET": _OWNER_SCOPES, "POST": _OWNER_SCOPES, "DELETE": _OWNER_SCOPES}
 
@@ -96,6 +98,7 @@ class OverrideDetailView(ServiceView):
 
     name = "Override"
     serializer_class = OverrideInputSerializer
+    related_links = settings.OVERRIDE_LINKS
     missing_error = UnknownOverride
     scopes = {"GET": _OWNER_SCOPES, "PUT": _OWNER_SCOPES, "DELETE": _OWNER_SCOPES}
 

@@ -96,7 +96,8 @@ def related_links(view: ServiceView, response: Response) -> dict[str, str]:
     """Return the URLs to which a successful response leads, by label."""
     if not is_success(response.status_code) or view.request.method == "DELETE":
         return {}
-    links = {label: _build_url(view, path) for label, path in view.related_links.items()}
+    parameters = {name: quote(value, safe="@") for name, value in view.kwargs.items()}
+    links = {label: _build_url(view, path.format_map(parameters)) for label, path in view.related_links.items()}
     if location := response.get("Location"):
         return {f"Open {unquote(location)}": location, **links}
     return links

@@ -18,7 +18,7 @@ pytestmark = pytest.mark.usefixtures("ann", "bob")
         ("POST", f"/users/{BOB}/calendars/work/refresh", {"users:write"}),
         ("GET", f"/users/{BOB}/busy", {"users:write"}),
         ("GET", f"/users/{ANN}/meetings", {"self", "users:write"}),
-        ("GET", "/bookings", {"bookings", "users:write"}),
+        ("GET", "/bookings", {"users:write"}),  # `bookings` also needs `users:read`
         ("GET", f"/bookings?attendees={BOB}", {"users:write"}),  # `bookings` also needs a scope for availability
         ("GET PUT DELETE", "/bookings/talk", {"bookings", "users:write"}),
     ],

@@ -10,6 +10,7 @@ from datetime import date, datetime
 from typing import NamedTuple
 
 from user_service.contrib.events.models import Event, EventAggregate, Series, Slot
+from user_service.contrib.events.models.conflicts import Conflict
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -41,7 +42,7 @@ class BookingInput:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class BookingFilter:
-    """Selects the bookings of any of the `attendees` in a window. By default, the window is from now on."""
+    """Selects the bookings of any of the `attendees`, or else of everyone. By default, the window is from now on."""
 
     attendees: Sequence[str]
     start: datetime | date | None = None
@@ -54,11 +55,13 @@ class ListedBooking(NamedTuple):
 
     Attributes:
         key: Its place in a list, for cursors. Keys are ordered by the start of the first meeting in the window.
+        conflicts: Those of `meetings`, or None if they were not checked.
     """
 
     key: str
     aggregate: EventAggregate
     meetings: list[Slot]
+    conflicts: Sequence[Conflict] | None = None
 
 
 class ListedMeeting(NamedTuple):
@@ -68,12 +71,14 @@ class ListedMeeting(NamedTuple):
         event: See `UserMeeting.event`.
         meetings: Those of its meetings that are in the requested window.
         shows_details: Whether the caller may see the title, the place and the id of an API booking.
+        conflicts: Those of `meetings`, or None if they were not checked.
     """
 
     event: Event
     meetings: list[Slot]
     shows_details: bool
     shows_link: bool
+    conflicts: Sequence[Conflict] | None = None
 
 
 class ETags(NamedTuple):

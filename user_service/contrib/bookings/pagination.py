@@ -35,6 +35,11 @@ class BookingPagination(WindowPagination[ListedBooking]):
     def get_key(self, item: ListedBooking) -> str:
         return item.key
 
+    def get_paginated_response(self, data: Sequence[ListedBooking]) -> Response:
+        """Show the meetings in UTC, unless the query names a time zone."""
+        tz = self.window.tz if self.get_link_params().get("timezone") else None
+        return Response(self.serializer_class.serialize({"results": data, "next": self.get_next_link()}, tz=tz))
+
 
 class MeetingPagination(WindowPagination[PositionedMeeting]):
     """All meetings of one user."""

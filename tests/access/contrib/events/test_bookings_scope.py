@@ -220,3 +220,37 @@ def test_reason_for_a_conflict_is_shown_only_while_the_user_shares(bot, share, a
 
     assert assert_problem(visible, 409, code="not-free")["because"] == {BOB: "calendar"}
     assert "because" not in assert_problem(hidden, 404, code="unknown-attendees")
+
+
+@pytest.mark.usefixtures("private")
+def test_list_of_everyone_needs_to_read_users_and_omits_hidden_ones(
+    bot: str, root: str, create_token: CreateToken, api_request: APIRequest
+) -> None:
+    assert api_request("PUT", "/bookings/talk", bot, build_booking(ANN, hour=10)).status_code == 201
+    desk = create_token(BOT, "bookings", "freebusy:read:all", "users:read")
+
+    def list_ids(token: str) -> list[str]:
+        return [item["id"] for item in api_request("GET", "/bookings?conflicts=true", token).json()["results"]]
+
+    assert (list_ids(desk), list_ids(root)) == (["talk"], ["private", "talk"])
+    assert_problem(api_request("GET", "/bookings", bot), 403, "This needs a token with the scope users:read")
+    without_availability = create_token(BOT, "bookings", "users:read")
+    assert_problem(api_request("GET", "/bookings", without_availability), 403, "This needs a token with the scope free")
+
+
+def test_conflicts_reveal_nothing_about_a_booking_with_a_hidden_attendee(
+    bot: str, ann: str, root: str, share: Callable[..., None], create_user: Callable[..., None], api_request: APIRequest
+) -> None:
+    create_user(NOBODY)
+    assert api_request("PUT", "/bookings/talk", bot, build_booking(ANN, BOB, NOBODY, if_free=False)).status_code == 201
+    share("nobody")
+    for email in (ANN, BOB):
+        api_request("PUT", f"/users/{email}/overrides/2030-01-07", root, {"intervals": []})
+    assert api_request("DELETE", f"/users/{NOBODY}", root).status_code == 204
+
+    def list_conflicts(token: str) -> list[tuple[str | None, str]]:
+        [item] = api_request("GET", f"/users/{ANN}/meetings?conflicts=true", token).json()["results"]
+        return [(conflict["email"], conflict["because"]) for conflict in item["conflicts"]]
+
+    assert list_conflicts(bot) == [(ANN, "date")]
+    assert list_conflicts(ann) == [(ANN, "date"), (None, "deleted_attendee")]

@@ -15,10 +15,10 @@ from icalendar import Calendar
 from rest_framework.test import APIClient
 
 from common.domain.timezones import to_epoch_minutes
-from common.metrics import render_metrics
 from tests.support import commands
 from tests.support.events import ALWAYS, ANN, BEN, FIRST, MONDAY, RED, SEMINAR, hour
 from tests.support.problems import assert_problem
+from tests.support.round_trips import count_round_trips
 from tests.support.threads import call_concurrently
 from user_service.contrib.bookings.services import booking_event_id
 from user_service.contrib.events.formatting import format_utc
@@ -233,11 +233,6 @@ def test_own_invitation_in_a_calendar_is_not_a_conflict(
     assert book("two", hour(12), cleo).status_code == 409
 
 
-def count_round_trips() -> int:
-    [count] = re.findall(r'w2meet_downstream_seconds_count{service="redis"} (\S+)', render_metrics().decode())
-    return int(float(count))
-
-
 @pytest.mark.parametrize("path", [f"/bookings?attendees={ANN}&", f"/users/{ANN}/meetings?"])
 def test_list_loads_its_events_together(client: APIClient, book: Any, path: str) -> None:
     for day in range(10, 13):
@@ -251,7 +246,7 @@ def test_list_loads_its_events_together(client: APIClient, book: Any, path: str)
         results = client.get(f"{path}start=2030-01-10&limit={limit}").json()["results"]
         counts[limit], starts[limit] = count_round_trips() - before, [item["start"] for item in results]
 
-    assert counts[2] == counts[20] == counts[100] - 2  # a second batch of events, and their users
+    assert counts[2] == counts[20] == counts[100] - 1  # a second batch of events, whose users are known
     assert starts[100] == sorted(set(starts[100]))
     assert (len(starts[100]), starts[20], starts[2]) == (30, starts[100][:20], starts[100][:2])
 
@@ -406,7 +401,7 @@ def test_bookings_are_listed_in_chronological_order(api_request: Any, book: Any,
 @pytest.mark.parametrize(
     ("query", "code", "message"),
     [
-        ("", 400, "attendees: This field is required."),
+        ("attendees=", 400, "attendees"),
         ("attendees=eve@example.org", 404, "eve@example.org"),
         (f"attendees={ANN}&start=2030-01-07T10:00", 400, "start: Add `timezone`"),
         (f"attendees={ANN}&start=2030-01-07&end=2030-01-07", 400, "end: The end must be later than the start."),
