@@ -56,7 +56,7 @@ class UserQuerySerializer(PageQuerySerializer):
     search = TextField(
         required=False,
         max_length=EMAIL_MAX_LENGTH,
-        help_text="Only users whose email or name contains this, or who have this id in the audit log.",
+        help_text="Only users whose email and name contain these words, or who have this id in the audit log.",
     )
 
 

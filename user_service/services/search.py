@@ -1,5 +1,6 @@
 """Search users. There is no index, so a search reads all users until it has enough."""
 
+import re
 import unicodedata
 from itertools import chain, islice
 
@@ -11,6 +12,9 @@ from user_service.store import users
 
 USERS_PER_SCAN = 1000
 
+_ACCENTS = re.compile("[\u0300-\u036f]")  # not the marks of other scripts, which can make another letter
+_BASE_LETTERS = str.maketrans("øłđ\N{LATIN SMALL LETTER DOTLESS I}", "oldi")  # Unicode does not decompose these
+
 
 def find_users(search: str, after: str, count: int) -> list[User]:
     """Return the first `count` matching users with an email greater than `after`. This counts as a large query."""
@@ -20,15 +24,18 @@ def find_users(search: str, after: str, count: int) -> list[User]:
 
 
 def matches_search(search: str, user: User) -> bool:
-    """Return whether the text is part of the user's email or name, or is their id in the audit log."""
+    """Return whether the user's email and name contain the words of the search, or it is their id in the audit log."""
     return contains_text(search, user.email, user.name) or search in (user.id, str(identify_user(user.id)))
 
 
 def contains_text(search: str, *values: str) -> bool:
-    """Return whether any of the values contains the search text, regardless of case and of Unicode composition."""
-    folded_search = _fold(search)
-    return any(folded_search in _fold(value) for value in values)
+    """Return whether each word of the search is part of one of the values, regardless of case and accents."""
+    text = _fold(" ".join(values))
+    return all(word in text for word in _fold(search).split())
 
 
 def _fold(text: str) -> str:
-    return unicodedata.normalize("NFKC", text).casefold()
+    if text.isascii():
+        return text.lower()
+    letters = _ACCENTS.sub("", unicodedata.normalize("NFKD", text)).casefold().translate(_BASE_LETTERS)
+    return unicodedata.normalize("NFC", letters)

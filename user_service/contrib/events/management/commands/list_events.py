@@ -46,7 +46,7 @@ class Command(ServiceCommand):
     def add_arguments(self, parser: CommandParser) -> None:
         super().add_arguments(parser)
         add_list_arguments(
-            parser, search_help="Only events whose title contains this, or that have this name in the audit log."
+            parser, search_help="Only events whose title contains these words, or that have this name in the audit log."
         )
 
     def handle(self, *args: Any, **options: Any) -> None:
