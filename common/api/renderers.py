@@ -98,7 +98,9 @@ class BrowsableAPIRenderer(renderers.BrowsableAPIRenderer):
         self.kept_body = get_body(request, view) if keeps_input else None
         self.kept_text = view.raw_text if keeps_input else ""
         page = super().render(None if self.awaits_input else data, accepted_media_type, renderer_context)
-        if etag := response.get("ETag"):  # only now, because the page prints the headers that an API client gets
+        # Only now, because the page prints the headers that an API client gets.
+        response["Cache-Control"] = "no-store"  # or Back would show the values and the ETag from before a save
+        if etag := response.get("ETag"):
             response["ETag"] = add_variant(etag, "html")
         return page
 

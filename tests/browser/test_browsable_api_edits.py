@@ -10,7 +10,7 @@ from selenium.webdriver import ActionChains
 
 from tests.support import firefox
 from tests.support.browser import TIMEZONE
-from tests.support.browser_drivers import CachingChromiumVisitor, SeleniumVisitor, button, link, text
+from tests.support.browser_drivers import CachingChromiumVisitor, ChromiumVisitor, SeleniumVisitor, button, link, text
 from tests.support.servers import HOST, TIMEOUT_SECONDS, eventually
 
 ALERT = "//*[@role='alert']"
@@ -329,3 +329,25 @@ def test_range_without_any_of_its_days_is_an_error(visitor, system, ann):
     assert submit(visitor, "POST") == 400
 
     assert read(visitor, "//*[contains(@class, 'has-error')]//textarea", "name") == "days"
+
+
+def check_back_after_saving(visitor, url):
+    visitor.open(url)
+    visitor.fill(control("name"), "Anna")
+    assert submit(visitor, "PATCH") == 200
+
+    visitor.click(link("Availability"))
+    visitor.back()
+
+    eventually(lambda: '"Anna"' in read(visitor, "//*[@class='response-info']", "textContent"), "the saved name")
+    visitor.fill(control("name"), "Annie")
+    assert submit(visitor, "PATCH") == 200
+    assert fetch(url)["name"] == "Annie"
+
+
+def test_back_shows_what_was_saved_and_the_next_save_succeeds(visitor, system, ann):
+    check_back_after_saving(visitor, system.users + ann)
+
+
+def test_back_shows_what_was_saved_without_a_page_cache(open_page, system, ann):
+    check_back_after_saving(ChromiumVisitor(open_page(system.users)), system.users + ann)
