@@ -378,7 +378,13 @@ class BookingIdField(serializers.RegexField):
         return super().to_internal_value(data)
 
 
-class BufferField(IntegerField):
+class MinutesField(IntegerField):
+    """A length of time."""
+
+    default_error_messages = {"invalid": gettext_lazy("Enter a whole number of minutes: for 1:30, write 90.")}
+
+
+class BufferField(MinutesField):
     """The minimum gap between two meetings."""
 
     def __init__(

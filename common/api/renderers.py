@@ -140,6 +140,7 @@ class BrowsableAPIRenderer(renderers.BrowsableAPIRenderer):
         context["service"] = settings.SERVICE_NAME
         context["awaits_input"] = self.awaits_input
         context["patch_form"] = self.get_rendered_html_form(data, view, "PATCH", request)
+        context["format_urls"] = view.get_format_urls(context["available_formats"])
         context["obstacles"] = self.offers.get_obstacles()
         context["form_urls"] = {method: self.offers.get_url(method) for method in view.allowed_methods}
         context["precondition"] = self.offers.get_precondition()
