@@ -1,4 +1,4 @@
-"""delete_user also removes the user from the files of Redis."""
+"""A deletion also removes the user from the files of Redis."""
 
 import os
 import signal
@@ -6,10 +6,12 @@ import subprocess
 from pathlib import Path
 
 import pytest
+import requests
 
 from tests.support.commands import Result, command, run
+from tests.support.factories import create_user
 from tests.support.rewrites import is_rewriting, no_room_for_a_rewrite, slow_down_rewrites
-from tests.support.servers import HOST, ROOT, Redis, eventually
+from tests.support.servers import HOST, ROOT, Redis, Service, eventually
 
 ANN = "ann@example.org"
 READABLE_FILES = ("--rdbcompression", "no")
@@ -119,3 +121,20 @@ def test_replicas_are_reported(tmp_path_factory: pytest.TempPathFactory) -> None
         eventually(lambda: client.info()["connected_slaves"], "the replica")
 
         assert "Run BGREWRITEAOF on each replica" in delete_ann(master.url).err
+
+
+def test_request_erases_the_user_from_disk_without_a_worker(tmp_path: Path) -> None:
+    with (
+        Redis(tmp_path, None, *READABLE_FILES) as redis,
+        Service("user-service", REDIS_URL=redis.url, ADDITIONS="none") as service,
+    ):
+        for name in ("ann", "bob"):
+            create_user(service.url, name)
+        with no_room_for_a_rewrite(redis):
+            assert requests.delete(f"{service.url}/users/bob@example.org", timeout=30).status_code == 204
+            assert "Deleted data stays in the append-only file" in service.log
+        assert is_on_disk(tmp_path)
+
+        assert requests.delete(f"{service.url}/users/{ANN}", timeout=30).status_code == 204
+
+        assert not is_on_disk(tmp_path)
