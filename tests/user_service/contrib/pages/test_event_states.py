@@ -203,17 +203,31 @@ def test_all_hours_of_the_longest_event_can_be_saved(organizer: Client, api_requ
     assert saved.status_code == 302
 
 
+def test_marks_on_dates_prevent_a_switch_to_weekdays_but_marks_on_weekdays_do_not(organizer, guest) -> None:
+    weekly = {"kind": "weekdays", "weekdays": ["monday"], "sure": "weekdays"}
+    on_dates = {"kind": "dates", "dates": [str(DAY)], "sure": "dates"}
+
+    def edit(fields):
+        return organizer.post(f"{path}/change", read_form(organizer.get(f"{path}/change")) | fields).status_code
+
+    path = create(organizer, kind="weekdays", dates=[], weekdays=["monday"])
+    save(guest, path, "Ben", "monday.09")
+    for fields in (on_dates, weekly, on_dates):
+        assert edit(fields) == 302
+
+    save(Client(), path, "Cleo", f"{DAY}.09")
+    assert edit(weekly) == 400
+
+
 def test_update_needs_confirmation_if_it_outdates_responses_or_the_schedule(organizer: Client, guest: Client) -> None:
-    path = create(organizer, dates=[str(DAY), str(DAY + timedelta(days=7))])
-    save(guest, path, "Ben", f"{DAY}.09")
+    path = create(organizer, kind="weekdays", dates=[], weekdays=["monday"])
+    save(guest, path, "Ben", "monday.09")
     change = f"{path}/change"
     form = read_form(organizer.get(change))
-    other_weekday = f"{DAY + timedelta(days=1):%A}"
 
-    confirmation = organizer.post(change, form | {"kind": "weekdays", "weekdays": [other_weekday.lower()]})
+    confirmation = organizer.post(change, form | {"kind": "dates", "dates": [str(DAY)]})
     assert "1 person has answered about other days" in confirmation.content.decode()
     assert organizer.post(change, read_form(confirmation)).status_code == 302
-    assert f"<span>{other_weekday}</span>" in fetch_page(guest, path)
     assert "you haven’t answered yet" in fetch_page(guest, path)
 
     confirm(organizer, f"{path}/slot", begin=f"{DAY}T12:30", timezone="Europe/Berlin")
