@@ -1,6 +1,7 @@
 """Base classes for the pages of an event."""
 
 import re
+from collections.abc import Sequence
 from dataclasses import dataclass
 from http import HTTPStatus
 from typing import Any
@@ -91,6 +92,7 @@ class Confirmation:
 
     Attributes:
         action: Identifies what is being confirmed. The page submits it as `sure`.
+        notes: Lines below the text, such as the dates on which a series has no meeting.
         cancel_label: Replaces "Cancel".
         cancel_url: Replaces the link back to the event.
         alternative_slot: A value for `slot` that the page offers as a third button.
@@ -102,6 +104,7 @@ class Confirmation:
     title: str
     text: str
     confirm_label: str
+    notes: Sequence[str] = ()
     warning: str = ""
     cancel_label: str = ""
     cancel_url: str = ""

@@ -214,10 +214,14 @@ def _render(
             for name, participant in aggregate.declined_participants.items()
             if name not in preview.outcome.aggregate.participants
         ]
+        attendees = preview.outcome.aggregate.participants.values()
+        unsubscribed = [other.name for other in attendees if other.has_unsubscribed and not other.notification_email]
         context.update(
             summary=replace(new_summary, current_time=summary.time, place="", organizer=""),
             has_new_time=True,
             sends_emails=subscriptions.is_available() and bool(aggregate.recipients),
+            unsubscribed_names=format_truncated_list(unsubscribed) if unsubscribed else "",
+            unsubscribed_count=len(unsubscribed),
             exceptions=format_series_exceptions(preview.event, tz, now),
             invited_again=join_words(preview.invited_again) if preview.invited_again else "",
             declined_groups=[(False, join_words(still_declined), len(still_declined))] if still_declined else [],

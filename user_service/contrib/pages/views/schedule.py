@@ -1,6 +1,7 @@
 """Schedule an event, and skip or restore the dates of its series."""
 
 from collections.abc import Mapping, Sequence
+from dataclasses import replace
 from datetime import date
 from urllib.parse import urlencode
 from zoneinfo import ZoneInfo
@@ -17,7 +18,12 @@ from common.domain.timezones import to_local
 from common.web.formatting import format_day, join_words
 from user_service.contrib.events import store as event_store
 from user_service.contrib.events.exceptions import NotFree, OutsideHours
-from user_service.contrib.events.formatting import format_meetings_value, format_schedule, format_truncated_list
+from user_service.contrib.events.formatting import (
+    format_meetings_value,
+    format_schedule,
+    format_series_exceptions,
+    format_truncated_list,
+)
 from user_service.contrib.events.models import Event, EventAggregate
 from user_service.contrib.events.models.changes import compute_dropped_meetings, keeps_upcoming_meetings
 from user_service.contrib.events.models.reserving import Needs
@@ -75,20 +81,26 @@ class ScheduleView(ConfirmView):
         # The confirmation is identified by the schedule that it replaces, so it becomes invalid if that changes.
         current_schedule = format_meetings_value(event.occurrences, event.meetings)
         if current_schedule and not self.is_confirmed(current_schedule):
-            return self.render_confirmation(self._build_reschedule_confirmation(aggregate, new_event, current_schedule))
+            return self._confirm(new_event, self._build_reschedule_confirmation(aggregate, new_event, current_schedule))
 
         is_forced = self.is_confirmed(_SCHEDULE_ANYWAY) or self.is_confirmed(_get_series_action(new_event))
         try:
             return self._schedule(new_event, None if is_forced else needs)
         except NotFree as exc:
             if new_event.series:
-                return self.render_confirmation(self._build_series_confirmation(new_event, exc.extra["absences"]))
+                return self._confirm(new_event, self._build_series_confirmation(new_event, exc.extra["absences"]))
             title, text = exc.page_message, gettext("%(time)s: schedule it anyway?")
         except OutsideHours:
             title = gettext("That’s outside the hours of this poll")
             text = gettext("You asked about other hours than %(time)s. Schedule it anyway?")
         text %= {"time": self._format_schedule(new_event)}
-        return self.render_confirmation(_build_conflict_confirmation(self._get_form_url(), title, text))
+        return self._confirm(new_event, _build_conflict_confirmation(self._get_form_url(), title, text))
+
+    def _confirm(self, new_event: Event, confirmation: Confirmation) -> HttpResponse:
+        """Render a confirmation of a schedule. A series keeps its skipped weeks when it moves, so list them."""
+        tz = self.get_timezone(new_event)
+        notes = format_series_exceptions(new_event, tz, timezone.now()) if new_event.series else []
+        return self.render_confirmation(replace(confirmation, notes=notes))
 
     def _toggle_date(self, event: Event) -> HttpResponse:
         """Skip or restore one date."""
