@@ -1,6 +1,6 @@
 """Read and replace the weekly availability of users."""
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 from typing import Any
 
 from common.api.validators import validate_new_timezone
@@ -59,22 +59,12 @@ def get_visible_availability(
 
 def explain_unavailable(user: Availability, time: Sequence[Interval]) -> str:
     """Return why a user is not free throughout these sorted intervals, as a blocker's reason in common time."""
-    [reason] = explain_each_unavailable(user, [time])
-    return reason
-
-
-def explain_each_unavailable(user: Availability, times: Sequence[Sequence[Interval]]) -> Iterator[str]:
-    """Like `explain_unavailable`, for many times at once. A time within the user's hours gets CALENDAR."""
-    start, end = min(time[0][0] for time in times), max(time[-1][1] for time in times)
-    available = user.compute_available(start, end)
-    weekly = user._replace(overrides={}).compute_available(start, end)
-    for time in times:
-        if not subtract(time, available):
-            yield group.CALENDAR
-        elif not subtract(time, weekly):
-            yield group.DATE
-        else:
-            yield group.WEEK if user.has_week else group.UNSET
+    start, end = time[0][0], time[-1][1]
+    if not subtract(time, user.compute_available(start, end)):
+        return group.CALENDAR
+    if not subtract(time, user._replace(overrides={}).compute_available(start, end)):
+        return group.DATE
+    return group.WEEK if user.has_week else group.UNSET
 
 
 def replace_availability(

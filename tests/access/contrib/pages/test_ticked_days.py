@@ -69,6 +69,8 @@ def test_shorter_meeting_is_listed_as_a_conflict(poll, phone, book):
 
     assert "overlaps another of your meetings on 7 Jan" in read_text(phone.get(poll.path))
     assert len(json.loads(commands.call("list_conflicts", "--json").out)["results"]) == 1
+    sheet = json.loads(commands.call("list_meetings", "--from", "2030-01-07", "--json").out)["results"]
+    assert [[conflict["because"] for conflict in line["conflicts"]] for line in sheet] == [["meeting"], ["meeting"]]
 
 
 @pytest.mark.parametrize(("end", "status"), [("07T09:15", 200), ("07T13:00", 409)])

@@ -128,6 +128,23 @@ def test_overrides_link_to_the_conflicts(api_request: Any, create_user: Any, cli
     assert client.get(link, headers={"Accept": "text/html"}).status_code == 200
 
 
+@pytest.mark.parametrize(
+    ("timezone", "start", "end"),
+    [
+        ("Pacific/Kiritimati", "2030-01-07T00:00", "2030-01-07T01:00"),
+        ("Pacific/Pago_Pago", "2030-01-07T23:00", "2030-01-08T00:00"),
+    ],
+)
+def test_override_counts_on_the_local_date(
+    api_request: Any, book: Any, reasons: Any, timezone: str, start: str, end: str
+) -> None:
+    api_request("PATCH", f"/users/{BEN}", {"timezone": timezone})
+    book("one", {"start": start, "end": end}, timezone=timezone)
+    api_request("PUT", f"/users/{BEN}/overrides/2030-01-07", DAY_OFF)
+
+    assert reasons() == {"one": [(BEN, "date")]}
+
+
 def test_outdated_copy_of_a_shifted_booking_is_no_conflict(api_request: Any, book: Any, reasons: Any) -> None:
     book("one", hour(9))
     api_request("PUT", f"/users/{BEN}/calendars/work", {"kind": "busy", "intervals": [hour(9)]})

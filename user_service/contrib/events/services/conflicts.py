@@ -1,16 +1,17 @@
 """Find the upcoming meetings that users cannot attend any more, and why.
 
-`find_conflicts` is the one check behind all lists. It loads each user once, and its cost is linear in their meetings.
+All lists share one check. It loads each user once, and its cost is linear in their meetings.
 A change of a meeting has its own check, in `availability.py`, which also compares buffers and unread time.
 """
 
 from collections import defaultdict
-from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from typing import NamedTuple
 
 from common.clock import current_minute
 from common.domain import group
-from common.domain.intervals import FOREVER, Intervals, intersect, merge, subtract
+from common.domain.intervals import FOREVER, Intervals, clip, intersect, merge, subtract
+from common.domain.timezones import DAY_MINUTES, from_epoch_minutes
 from common.domain.yielding import yield_often
 from user_service.contrib.calendars import store as calendar_store
 from user_service.contrib.calendars.models import RESERVATIONS_CALENDAR, Calendar
@@ -23,8 +24,8 @@ from user_service.contrib.events.services.reservations import (
     get_other_busy_intervals,
     select_reservations,
 )
-from user_service.models import User
-from user_service.services.availability import explain_each_unavailable
+from user_service.models import Availability, User
+from user_service.services.availability import explain_unavailable
 
 
 class MeetingOverlap(NamedTuple):
@@ -35,47 +36,48 @@ class MeetingOverlap(NamedTuple):
     overlaps: list[Slot]
 
 
-def find_conflicts(
-    aggregates: Iterable[EventAggregate], start: int = 0, end: int = FOREVER, only: Collection[str] | None = None
-) -> ConflictReport:
-    """Find who is not free at the upcoming meetings of these events in a window. `only` limits that to some emails.
-
-    Hours that a user has marked overrule their week and their calendars, and so conflict only with other meetings.
-    """
-    now = current_minute()
+def find_conflicts(aggregates: Iterable[EventAggregate], start: int, end: int) -> ConflictReport:
+    """Find who is not free at the upcoming meetings of these events in a window."""
     by_email: dict[str, dict[str, EventAggregate]] = defaultdict(dict)
     for aggregate in aggregates:
         for owner, _ in aggregate.reserving_participants:
-            if only is None or owner.email in only:
-                by_email[owner.email][aggregate.event.id] = aggregate
+            by_email[owner.email][aggregate.event.id] = aggregate
 
+    def get_meetings(user: User) -> list[UserMeeting]:
+        own = yield_often(by_email[user.email].values())
+        return [meeting for aggregate in own for meeting in iter_meetings(aggregate, user, start, end)]
+
+    return _check_users(list(by_email), get_meetings)
+
+
+def find_user_conflicts(meetings_by_email: Mapping[str, Sequence[UserMeeting]]) -> ConflictReport:
+    """Like `find_conflicts`, but check only these users, each at their own meetings."""
+    return _check_users(list(meetings_by_email), lambda user: meetings_by_email[user.email])
+
+
+def _check_users(emails: Sequence[str], get_meetings: Callable[[User], Sequence[UserMeeting]]) -> ConflictReport:
+    now = current_minute()
     reasons = {}
-    for user, calendars in _iter_calendars(list(by_email)):
-        meetings = [
-            meeting
-            for aggregate in yield_often(by_email[user.email].values())
-            for meeting in iter_meetings(aggregate, user, max(start, now), end)
-        ]
-        for event_id, slot, reason in _check_user(user, calendars, meetings, now):
-            reasons[event_id, user.email, slot] = reason
-    return ConflictReport(now, reasons)
-
-
-def _iter_calendars(emails: Sequence[str]) -> Iterator[tuple[User, Mapping[str, Calendar]]]:
     for first in range(0, len(emails), USERS_PER_BATCH):
         batch = calendar_store.iter_user_calendars(emails[first : first + USERS_PER_BATCH], RESERVATIONS_CALENDAR)
         for _, user, calendars in yield_often(batch):
-            yield user, calendars
+            for event_id, slot, reason in _check_user(user, calendars, get_meetings(user), now):
+                reasons[event_id, user.email, slot] = reason
+    return ConflictReport(now, reasons)
 
 
 def _check_user(
     user: User, calendars: Mapping[str, Calendar], meetings: Sequence[UserMeeting], now: int
 ) -> Iterator[tuple[str, Slot, str]]:
-    """Yield the event's id, the slot and the reason for each conflict. Of a running meeting, only the rest counts."""
-    time = merge(slot for meeting in meetings for slot in meeting.slots)
+    """Yield the event's id, the slot and the reason for each conflict. Of a running meeting, only the rest counts.
+
+    Hours that a user has marked overrule their week and their calendars, and so conflict only with other meetings.
+    """
+    time = merge(clip((slot for meeting in meetings for slot in meeting.slots), now, FOREVER))
     if not time:
         return
     window = time[0][0], time[-1][1]
+    availability = user.to_availability(*window)
     calendar = calendars.get(RESERVATIONS_CALENDAR)
     reservations = select_reservations(calendar, *window) if calendar else []
     reserved = _ReservedTime(reservations)
@@ -85,22 +87,29 @@ def _check_user(
         event_ids = {reservation.event_id for reservation in reservations}
         appointments = get_other_busy_intervals(calendars, event_ids, time, _get_overlapped_past_slots(user, meetings))
 
-    following_week = {
-        aggregate.event.id
-        for aggregate, _, _ in meetings
-        if any(participant.email == user.email for participant in aggregate.participants.values())
-    }
-    checked = [(meeting.aggregate.event.id, slot) for meeting in meetings for slot in meeting.slots]
-    remaining = [[(max(start, now), end)] for _, (start, end) in checked]
-    explanations = explain_each_unavailable(user.to_availability(*window), remaining)
-    for (event_id, slot), rest, explanation in yield_often(zip(checked, remaining, explanations, strict=True)):
-        follows_week = event_id in following_week
-        if follows_week and explanation != group.CALENDAR:
-            yield event_id, slot, explanation
-        elif reserved.is_taken_by_other(event_id, rest):
-            yield event_id, slot, OTHER_MEETING
-        elif follows_week and intersect(rest, appointments):
-            yield event_id, slot, group.CALENDAR
+    for aggregate, _, slots in yield_often(meetings):
+        event_id = aggregate.event.id
+        follows_week = any(participant.email == user.email for participant in aggregate.participants.values())
+        for slot in slots:
+            if not (rest := clip([slot], now, FOREVER)):
+                continue
+            if follows_week and (reason := _explain_hours(availability, *rest)):
+                yield event_id, slot, reason
+            elif reserved.is_taken_by_other(event_id, rest):
+                yield event_id, slot, OTHER_MEETING
+            elif follows_week and intersect(rest, appointments):
+                yield event_id, slot, group.CALENDAR
+
+
+def _explain_hours(user: Availability, slot: Slot) -> str | None:
+    """Return why a slot is outside the user's week and overrides, if it is. Only the overrides near it are decoded."""
+    if user.overrides:
+        start, end = slot
+        days = (from_epoch_minutes(minute) for minute in range(start - DAY_MINUTES, end + 2 * DAY_MINUTES, DAY_MINUTES))
+        dates = {day.date().isoformat() for day in days}
+        user = user._replace(overrides={day: user.overrides[day] for day in dates if day in user.overrides})
+    reason = explain_unavailable(user, [slot])
+    return None if reason == group.CALENDAR else reason
 
 
 def _get_overlapped_past_slots(user: User, meetings: Iterable[UserMeeting]) -> list[tuple[int, Slot]]:

@@ -11,7 +11,7 @@ from user_service.contrib.events.models.conflicts import OTHER_MEETING, Conflict
 from user_service.contrib.events.services.conflicts import (
     MeetingOverlap,
     compute_overlaps,
-    find_conflicts,
+    find_user_conflicts,
     get_upcoming_meetings,
 )
 from user_service.contrib.events.services.meetings import UserMeeting
@@ -64,8 +64,7 @@ class Command(ServiceCommand):
 
 def _check_page(page: list[User]) -> list[tuple[User, list[UserMeeting], ConflictReport]]:
     upcoming = get_upcoming_meetings(page)
-    aggregates = {meeting.aggregate.event.id: meeting.aggregate for _, meetings in upcoming for meeting in meetings}
-    report = find_conflicts(aggregates.values(), only={user.email for user in page})
+    report = find_user_conflicts({user.email: meetings for user, meetings in upcoming})
     return [(user, meetings, report) for user, meetings in upcoming]
 
 
