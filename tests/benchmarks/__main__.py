@@ -24,6 +24,7 @@ from tests.benchmarks import (
     footprint,
     growth,
     nodes,
+    office,
     population,
     tables,
 )
@@ -172,7 +173,7 @@ def main() -> None:
     if options.picture:
         chart.draw(group_results, scaling_results, options.picture)
     console.print(tables.topologies_table(nodes.measure(seconds)))
-    for part in (footprint, growth, deletion, calendars, bookings, documents, commands):
+    for part in (footprint, growth, deletion, calendars, bookings, office, documents, commands):
         for line in part.measure():
             console.print(line)
 
