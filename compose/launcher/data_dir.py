@@ -39,6 +39,13 @@ def restrict_redis_files(directory: Path) -> None:
             path.chmod(path.stat().st_mode & ~OTHERS)
 
 
+def delete_unfinished_rewrites(directory: Path) -> None:
+    """Delete the copies of the data that Redis leaves if it crashes in a rewrite. No deletion would reach them."""
+    for path in directory.glob("temp-rewriteaof-*.aof"):
+        with suppress(OSError):  # Redis reports a folder that it cannot write
+            path.unlink()
+
+
 @contextmanager
 def lock_data_dir(directory: Path, *, suggest_other: bool = False) -> Iterator[int]:
     """Create the data directory and lock it: two Redis servers in one directory would corrupt the data.

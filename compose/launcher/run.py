@@ -8,6 +8,7 @@ import threading
 import time
 from collections.abc import Mapping, Sequence
 from contextlib import ExitStack, suppress
+from functools import partial
 from http import HTTPStatus
 from pathlib import Path
 
@@ -21,6 +22,7 @@ from compose.launcher.checks import check_ports, check_redis, find_free_port
 from compose.launcher.config import COMPOSE_DIR, HOST, REDIS, ROOT, env_name
 from compose.launcher.data_dir import (
     OTHERS,
+    delete_unfinished_rewrites,
     get_data_dir,
     get_or_create_calendar_key,
     lock_data_dir,
@@ -97,7 +99,15 @@ def _prepare_local_redis(stack: ExitStack, service_ports: Mapping[str, int], hos
     command = build_redis_command(port, data_dir)
     restrict_redis_files(data_dir)
     advice = "If its append-only file is damaged, run `w2meet repair`, or restore a backup."
-    return Program(REDIS, f"{REDIS} ({HOST}:{port})", command, captures_output=True, advice=advice, umask=OTHERS)
+    return Program(
+        REDIS,
+        f"{REDIS} ({HOST}:{port})",
+        command,
+        captures_output=True,
+        advice=advice,
+        umask=OTHERS,
+        prepare=partial(delete_unfinished_rewrites, data_dir),
+    )
 
 
 def _choose_redis_port() -> int:

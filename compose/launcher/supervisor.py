@@ -7,7 +7,7 @@ import subprocess
 import sys
 import threading
 import time
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
 from queue import Empty, SimpleQueue
@@ -33,6 +33,7 @@ class Program:
     captures_output: bool = False
     advice: str = ""  # for a failed start
     umask: int = -1  # as in `subprocess.Popen`, where -1 keeps ours
+    prepare: Callable[[], None] | None = None  # runs before each start
     process: subprocess.Popen[str] | None = None
     watcher: threading.Thread = field(default_factory=threading.Thread)
     start_at: float = 0
@@ -114,6 +115,8 @@ class Supervisor:
             return None
 
     def _start(self, program: Program) -> None:
+        if program.prepare:
+            program.prepare()
         program.process = subprocess.Popen(
             program.command,
             stdin=subprocess.DEVNULL,

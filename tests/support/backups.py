@@ -119,7 +119,21 @@ def check_redis_that_cannot_start_is_repaired(operator: Operator) -> None:
     assert operator.read_mark() == saved
 
 
+def check_unfinished_rewrite_is_deleted_by_a_start_but_not_by_a_backup(operator: Operator) -> None:
+    saved = operator.write_mark()
+    operator.in_redis("touch temp-rewriteaof-7.aof")
+    operator.follow("backup")
+    assert "temp-rewriteaof" in operator.in_redis("ls")
+
+    operator.run(f"{operator.exec_prefix} redis-cli shutdown || true")
+
+    read_mark = f"{operator.exec_prefix} redis-cli get mark || true"
+    eventually(lambda: saved in operator.run(read_mark), "the restart", seconds=TIMEOUT_SECONDS, pause_seconds=0.5)
+    assert "temp-rewriteaof" not in operator.in_redis("ls")
+
+
 BACKUP_CHECKS = [
+    check_unfinished_rewrite_is_deleted_by_a_start_but_not_by_a_backup,
     check_only_a_complete_backup_is_restored,
     check_redis_that_cannot_start_is_restored,
     check_redis_that_cannot_start_is_repaired,

@@ -29,7 +29,18 @@ spec:
       containers:
         - name: main
           image: redis:7-alpine
-          args: [redis-server, /etc/redis/redis.conf, --maxmemory, $(REDIS_MAXMEMORY), --requirepass, $(REDIS_PASSWORD)]
+          args:
+            # A crash during a rewrite leaves a copy of the data, from which no user would ever be erased. An init
+            # container would not run when only this container restarts.
+            - sh
+            - -c
+            - rm -f temp-rewriteaof-*.aof; exec "$$0" "$$@"
+            - redis-server
+            - /etc/redis/redis.conf
+            - --maxmemory
+            - $(REDIS_MAXMEMORY)
+            - --requirepass
+            - $(REDIS_PASSWORD)
           workingDir: /data
           env:
             - name: REDIS_PASSWORD
