@@ -3,7 +3,7 @@
 import os
 import re
 from collections.abc import Sequence
-from ipaddress import IPv4Network, IPv6Network, ip_network
+from ipaddress import IPv4Network, IPv6Network, ip_address, ip_network
 from urllib.parse import SplitResult, urlsplit
 
 from django.core.exceptions import ImproperlyConfigured
@@ -11,6 +11,7 @@ from django.core.exceptions import ImproperlyConfigured
 from common.redis_url import InvalidRedisURLError, RedisURL, parse_redis_url
 
 DEFAULT_PUBLISH_ADDRESS = "127.0.0.1"
+_PUBLIC_URL_VARIABLES = ("USER_SERVICE_PUBLIC_URL", "AVAILABILITY_SERVICE_PUBLIC_URL", "SUGGESTION_SERVICE_PUBLIC_URL")
 KEYGEN_COMMAND = "openssl rand -base64 32 | tr '+/' '-_'"
 
 
@@ -151,6 +152,15 @@ def choice(name: str, default: str, *, choices: Sequence[str]) -> str:
 
 
 def access_mode(name: str) -> str:
-    """Return "open" or "token". The default is "token" if PUBLISH_ADDRESS may let other machines connect."""
+    """Return "open" or "token". The default is "token" if other machines may connect, directly or through a proxy."""
     is_published = string("PUBLISH_ADDRESS", DEFAULT_PUBLISH_ADDRESS) != DEFAULT_PUBLISH_ADDRESS
-    return choice(name, "token" if is_published else "open", choices=("open", "token"))
+    hosts = filter(None, (urlsplit(url(variable)).hostname for variable in _PUBLIC_URL_VARIABLES))
+    is_private = not is_published and all(map(_is_loopback, hosts))
+    return choice(name, "open" if is_private else "token", choices=("open", "token"))
+
+
+def _is_loopback(host: str) -> bool:
+    try:
+        return ip_address(host).is_loopback
+    except ValueError:
+        return host == "localhost"

@@ -58,3 +58,23 @@ def test_published_services_need_a_token_by_default(monkeypatch, service, addres
     monkeypatch.setenv("ACCESS", access)
 
     assert evaluate_settings(f"{service}.settings")["ACCESS"] == expected
+
+
+@pytest.mark.parametrize("service", ["USER", "AVAILABILITY", "SUGGESTION"])
+@pytest.mark.parametrize(
+    ("url", "access", "expected"),
+    [
+        ("https://meet.example.org", "", "token"),
+        ("http://192.0.2.7:8001", "", "token"),
+        ("http://localhost.example.org", "", "token"),
+        ("https://meet.example.org", "open", "open"),
+        ("http://LOCALHOST:9001/", "", "open"),
+        ("http://127.0.0.2:8001", "", "open"),
+        ("http://[::1]:8001", "", "open"),
+    ],
+)
+def test_public_url_of_any_service_makes_tokens_the_default(monkeypatch, service, url, access, expected):
+    monkeypatch.setenv(f"{service}_SERVICE_PUBLIC_URL", url)
+    monkeypatch.setenv("ACCESS", access)
+
+    assert evaluate_settings("user_service.settings")["ACCESS"] == expected
