@@ -1,4 +1,4 @@
-"""The data directory: Redis's files, the encryption key for calendars, and a lock file."""
+"""The data directory: Redis's files, generated secrets, the mark of a system with tokens, and a lock file."""
 
 import fcntl
 import os
@@ -14,6 +14,7 @@ from compose.launcher.config import ROOT
 
 LOCK_FILE = "lock"
 CALENDAR_KEY_FILE = "calendar-key"
+TOKENS_MARK_FILE = "needs-tokens"  # empty. `compose/redis-data` puts it into backups
 OTHERS = stat.S_IRWXG | stat.S_IRWXO  # the permissions of everyone but the owner
 
 
@@ -30,6 +31,11 @@ def get_data_dir() -> Path:
 def create_data_dir(directory: Path) -> None:
     """Create a directory that only its owner can open. An existing one keeps its mode: it may have other uses."""
     directory.mkdir(mode=stat.S_IRWXU, parents=True, exist_ok=True)
+
+
+def is_marked_for_tokens(directory: Path) -> bool:
+    """Return whether the data has been served with ACCESS=token, and not with ACCESS=open since."""
+    return (directory / TOKENS_MARK_FILE).exists()
 
 
 def restrict_redis_files(directory: Path) -> None:

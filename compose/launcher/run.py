@@ -22,9 +22,11 @@ from compose.launcher.checks import check_ports, check_redis, find_free_port
 from compose.launcher.config import COMPOSE_DIR, HOST, REDIS, ROOT, env_name
 from compose.launcher.data_dir import (
     OTHERS,
+    TOKENS_MARK_FILE,
     delete_unfinished_rewrites,
     get_data_dir,
     get_or_create_calendar_key,
+    is_marked_for_tokens,
     lock_data_dir,
     restrict_redis_files,
 )
@@ -39,6 +41,10 @@ FIRST_TOKEN_ARGUMENTS = (
     "--scope self --scope freebusy:read --scope users:read --scope users:write"
 )
 HEALTH_TIMEOUT_SECONDS = 3
+MARKED_MESSAGE = (
+    "ACCESS is token, as in the last start with this data. "
+    "To make every caller an administrator, start once with ACCESS=open."
+)
 
 
 def main() -> None:
@@ -47,6 +53,7 @@ def main() -> None:
     env.integer("WEB_CONCURRENCY", 2)  # validate it here: gunicorn's error would not name the variable
     ports = {service: env.port(env_name(service, "PORT"), default) for service, default in config.SERVICES.items()}
     publish_address = config.get_publish_address(env.DEFAULT_PUBLISH_ADDRESS)
+    is_access_set = bool(env.string("ACCESS", ""))
     os.environ["ACCESS"] = env.access_mode("ACCESS")  # for commands, which do not get PUBLISH_ADDRESS
     config.configure_urls(ports, publish_address)
     hosts = list(dict.fromkeys([HOST, publish_address]))
@@ -68,6 +75,9 @@ def main() -> None:
             validate_settings_file()
             data_location = str(get_data_dir())
             locks.append(stack.enter_context(lock_data_dir(get_data_dir(), suggest_other=True)))
+            if not is_access_set and is_marked_for_tokens(get_data_dir()):
+                os.environ["ACCESS"] = "token"
+                print(MARKED_MESSAGE, flush=True)
             programs.append(_prepare_local_redis(stack, ports, hosts))
         programs += [_build_service(service, port, hosts) for service, port in ports.items()]
         if is_enabled("calendars"):
@@ -75,7 +85,15 @@ def main() -> None:
 
         os.chdir(ROOT)  # Python looks for packages in the current directory first
         supervisor = Supervisor(is_verbose=env.string("LOG_LEVEL", "").upper() == "DEBUG", pass_fds=locks)
-        threading.Thread(target=_announce_when_healthy, args=(supervisor, ports, data_location), daemon=True).start()
+
+        def finish_start() -> None:
+            if not _wait_until_healthy(supervisor, ports):
+                return
+            if not redis_url and os.environ["ACCESS"] == "open":  # only now, so that a failed start keeps the mark
+                (get_data_dir() / TOKENS_MARK_FILE).unlink(missing_ok=True)
+            _announce(supervisor, ports, data_location)
+
+        threading.Thread(target=finish_start, daemon=True).start()
         sys.exit(supervisor.run(programs))
 
 
@@ -92,6 +110,8 @@ def _prepare_local_redis(stack: ExitStack, service_ports: Mapping[str, int], hos
     all_ports = {**service_ports, REDIS: port}
     check_ports(all_ports, hosts)
     data_dir = get_data_dir()
+    if os.environ["ACCESS"] == "token":
+        (data_dir / TOKENS_MARK_FILE).touch(mode=0o600)
     if not env.boolean("PRODUCTION", default=False):
         config.set_default("CALENDAR_KEYS", get_or_create_calendar_key(data_dir))
     os.environ["REDIS_URL"] = f"redis://{HOST}:{port}/0"
@@ -130,17 +150,20 @@ def _build_worker() -> Program:
     return Program(WORKER, WORKER, [sys.executable, str(ROOT / "user_service" / "manage.py"), "run_worker"])
 
 
-def _announce_when_healthy(supervisor: Supervisor, ports: Mapping[str, int], data_location: str) -> None:
-    """Print the URLs once all services are healthy. Stop the system if that takes too long."""
-    urls = {service: f"http://{HOST}:{port}" for service, port in ports.items()}
+def _wait_until_healthy(supervisor: Supervisor, ports: Mapping[str, int]) -> bool:
+    """Return True once all services are healthy. If that takes too long, stop the system, and return False."""
     deadline = time.monotonic() + STARTUP_TIMEOUT_SECONDS
-    for service, url in urls.items():
-        while error := _fetch_health_error(url):
+    for service, port in ports.items():
+        while error := _fetch_health_error(f"http://{HOST}:{port}"):
             if time.monotonic() > deadline:
                 supervisor.abort(f"{service} was not healthy after {STARTUP_TIMEOUT_SECONDS} s: {error}")
-                return
+                return False
             time.sleep(0.05)
-    addresses = " ".join(f"{service} {url}" for service, url in urls.items())
+    return True
+
+
+def _announce(supervisor: Supervisor, ports: Mapping[str, int], data_location: str) -> None:
+    addresses = " ".join(f"{service} http://{HOST}:{port}" for service, port in ports.items())
     public_url = os.environ[env_name("user-service", "PUBLIC_URL")]
     links = [f"Open the browsable API: {public_url}/?format=api", f"API documentation: {public_url}/docs"]
     if is_enabled("pages"):

@@ -132,6 +132,21 @@ def test_copied_folder_restores_and_a_missing_key_is_kept(data: Path, tmp_path: 
     assert (load(data), (data / "calendar-key").read_text()) == ({"ann"}, "first key")
 
 
+@pytest.mark.parametrize("is_marked", ["backup", "folder", "neither"])
+def test_restored_data_needs_tokens_if_the_backup_or_the_folder_did(data: Path, is_marked: str) -> None:
+    mark = data / "needs-tokens"
+    if is_marked == "backup":
+        mark.touch()
+    assert w2meet(data, "backup", "backup.tar").code == 0
+    mark.unlink(missing_ok=True)
+    if is_marked == "folder":
+        mark.touch()
+
+    assert w2meet(data, "restore", "backup.tar").code == 0
+
+    assert (mark.exists(), load(data)) == (is_marked != "neither", {"ann"})
+
+
 def test_damaged_backup_is_not_restored(data: Path, backup: Path) -> None:
     backup.write_bytes(backup.read_bytes().replace(b"\r\n*", b"\r\n?"))
     before = read_tree(data)
