@@ -14,6 +14,7 @@ from compose.launcher.config import ROOT
 
 LOCK_FILE = "lock"
 CALENDAR_KEY_FILE = "calendar-key"
+REDIS_PASSWORD_FILE = "redis-password"  # noqa: S105  not a secret
 TOKENS_MARK_FILE = "needs-tokens"  # empty. `compose/redis-data` puts it into backups
 OTHERS = stat.S_IRWXG | stat.S_IRWXO  # the permissions of everyone but the owner
 
@@ -41,8 +42,7 @@ def is_marked_for_tokens(directory: Path) -> bool:
 def restrict_redis_files(directory: Path) -> None:
     """Let only their owner access the existing files of Redis."""
     for path in [*directory.glob("appendonly*"), *directory.glob("appendonlydir/*")]:
-        with suppress(OSError):  # it belongs to another user, or the file system has no modes
-            path.chmod(path.stat().st_mode & ~OTHERS)
+        _restrict(path)
 
 
 def delete_unfinished_rewrites(directory: Path) -> None:
@@ -100,10 +100,24 @@ def _list_written_files(process: Path) -> Iterator[Path]:
 
 def get_or_create_calendar_key(directory: Path) -> str:
     """Return the key that encrypts the URLs and passwords of calendars."""
-    path = directory / CALENDAR_KEY_FILE
+    new_key = f"{secrets.token_urlsafe(32)}="  # a Fernet key: 32 bytes in URL-safe base64, with padding
+    return _get_or_create_secret(directory / CALENDAR_KEY_FILE, new_key)
+
+
+def get_or_create_redis_password(directory: Path) -> str:
+    return _get_or_create_secret(directory / REDIS_PASSWORD_FILE, secrets.token_hex(24))
+
+
+def _get_or_create_secret(path: Path, new_secret: str) -> str:
+    """Return the secret in a file that only its owner can read."""
     path.touch(mode=0o600)
-    key = path.read_text().strip()
-    if not key:
-        key = f"{secrets.token_urlsafe(32)}="  # a Fernet key: 32 bytes in URL-safe base64, with padding
-        path.write_text(key)
-    return key
+    _restrict(path)  # a copy of the folder may have lost the mode
+    if secret := path.read_text().strip():
+        return secret
+    path.write_text(new_secret)
+    return new_secret
+
+
+def _restrict(path: Path) -> None:
+    with suppress(OSError):  # it belongs to another user, or the file system has no modes
+        path.chmod(path.stat().st_mode & ~OTHERS)

@@ -1,5 +1,6 @@
 """Choose a Redis or Valkey executable that can read the existing data."""
 
+import os
 import re
 import shutil
 import subprocess
@@ -7,7 +8,6 @@ import sys
 from pathlib import Path
 from typing import NamedTuple
 
-from common import env
 from compose.launcher import conda_forge
 from compose.launcher.config import COMPOSE_DIR, HOST
 
@@ -35,9 +35,13 @@ def build_redis_command(port: int, data_dir: Path) -> list[str]:
     if server.product == "Valkey" and server.version >= RELAXED_VALKEY:
         # W2Meet uses no feature of Redis 7.4 or later, so Valkey can read data that they wrote.
         command += ["--rdb-version-check", "relaxed"]
-    if password := env.string("REDIS_PASSWORD", ""):
-        command += ["--requirepass", password]
     return command
+
+
+def format_password_config(password: str) -> str:
+    """Return the line of configuration that sets this password. An empty password means that none is required."""
+    escaped = "".join(f"\\x{byte:02x}" for byte in os.fsencode(password))
+    return f'requirepass "{escaped}"\n'
 
 
 def find_redis_server(data_dir: Path) -> str:

@@ -26,11 +26,12 @@ from compose.launcher.data_dir import (
     delete_unfinished_rewrites,
     get_data_dir,
     get_or_create_calendar_key,
+    get_or_create_redis_password,
     is_marked_for_tokens,
     lock_data_dir,
     restrict_redis_files,
 )
-from compose.launcher.redis_server import build_redis_command
+from compose.launcher.redis_server import build_redis_command, format_password_config
 from compose.launcher.shared_settings import get_last_redis_port, share_settings, validate_settings_file
 from compose.launcher.supervisor import Program, Supervisor
 
@@ -112,17 +113,20 @@ def _prepare_local_redis(stack: ExitStack, service_ports: Mapping[str, int], hos
     data_dir = get_data_dir()
     if os.environ["ACCESS"] == "token":
         (data_dir / TOKENS_MARK_FILE).touch(mode=0o600)
+        if not env.string("REDIS_PASSWORD", ""):  # any account of this machine can connect to Redis
+            os.environ["REDIS_PASSWORD"] = get_or_create_redis_password(data_dir)
     if not env.boolean("PRODUCTION", default=False):
         config.set_default("CALENDAR_KEYS", get_or_create_calendar_key(data_dir))
     os.environ["REDIS_URL"] = f"redis://{HOST}:{port}/0"
     stack.enter_context(share_settings(all_ports))
-    command = build_redis_command(port, data_dir)
+    command = [*build_redis_command(port, data_dir), "-"]  # read more configuration from standard input
     restrict_redis_files(data_dir)
     advice = "If its append-only file is damaged, run `w2meet repair`, or restore a backup."
     return Program(
         REDIS,
         f"{REDIS} ({HOST}:{port})",
         command,
+        input=format_password_config(env.string("REDIS_PASSWORD", "")),
         captures_output=True,
         advice=advice,
         umask=OTHERS,

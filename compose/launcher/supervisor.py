@@ -30,6 +30,7 @@ class Program:
     name: str
     title: str
     command: Sequence[str]
+    input: str = ""  # a few lines for standard input. Unlike the command, other accounts cannot see them
     captures_output: bool = False
     advice: str = ""  # for a failed start
     umask: int = -1  # as in `subprocess.Popen`, where -1 keeps ours
@@ -119,7 +120,7 @@ class Supervisor:
             program.prepare()
         program.process = subprocess.Popen(
             program.command,
-            stdin=subprocess.DEVNULL,
+            stdin=subprocess.PIPE,
             stdout=subprocess.PIPE if program.captures_output else None,
             stderr=subprocess.STDOUT,
             errors="replace",
@@ -127,6 +128,9 @@ class Supervisor:
             umask=program.umask,
             start_new_session=True,  # otherwise Ctrl-C would reach all programs at once, but they must stop in order
         )
+        if stdin := program.process.stdin:
+            with suppress(BrokenPipeError), stdin:  # `_watch` reports a process that has already exited
+                stdin.write(program.input)
         self._log_status(f"{program.name} started (pid={program.process.pid})")
         program.watcher = threading.Thread(target=self._watch, args=(program, program.process), daemon=True)
         program.watcher.start()

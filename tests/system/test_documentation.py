@@ -73,6 +73,7 @@ def run(commands: str, system: System, variables: dict[str, str]) -> tuple[str, 
         for name, value in os.environ.items()
         if name not in {"REDIS_URL", "USER_SERVICE_URL", "AVAILABILITY_SERVICE_URL", "DJANGO_SETTINGS_MODULE"}
     }
+    inherited["DATA_DIR"] = system.env["DATA_DIR"]
     path = f"{Path(sys.executable).parent}:{os.environ['PATH']}"
     mark = "variables-of-the-reader"
     result = subprocess.run(

@@ -4,6 +4,7 @@ import re
 from enum import StrEnum
 
 import redis
+from django.conf import settings
 from django.utils.translation import gettext, gettext_lazy
 
 from common.api.exceptions import APIProblem, ServiceUnavailable
@@ -11,6 +12,10 @@ from user_service.exceptions import EmailChangeSuperseded, RedisRejected, Unknow
 
 TIMEOUT_MESSAGE = gettext_lazy("Redis does not answer in time.")
 MAYBE_SAVED_MESSAGE = gettext_lazy("It may have been saved. Reload the page to see.")
+_MISSING_CREDENTIALS_MESSAGE = (
+    "Redis requires a password. Set REDIS_PASSWORD, or run commands with `w2meet user-service`, "
+    "which finds the password of a running system."
+)
 
 
 class RedisWarning(StrEnum):
@@ -57,6 +62,8 @@ def translate_error(exc: Exception) -> APIProblem:
         return _build_rejection(*_REJECTIONS["NOREPLICAS"])
     if isinstance(exc, redis.TimeoutError):
         return ServiceUnavailable(str(TIMEOUT_MESSAGE))
+    if isinstance(exc, redis.AuthenticationError) and not settings.REDIS_PASSWORD:
+        return ServiceUnavailable(_MISSING_CREDENTIALS_MESSAGE)
     if isinstance(exc, redis.AuthenticationError):
         return ServiceUnavailable("Redis rejected the username or password of user-service.")
     if isinstance(exc, redis.ResponseError) and (error := _translate_reply(exc)):
