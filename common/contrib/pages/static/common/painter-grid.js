@@ -61,6 +61,7 @@ class Grid {
     this.followsGap = rows.map((row) => row.classList.contains("after-gap"));
     this.checkboxes = rows.map((row) => [...row.cells].slice(1).map((cell) => cell.querySelector("input")));
     this.visibleColumns = this.checkboxes[0].map((_, column) => column);
+    this.countOthers = () => 0; // receives the name of an hour's cell, and the minutes at which some of its quarters start
     this.readCheckboxes();
     const container = document.createElement("div");
     container.hidden = true;
@@ -146,11 +147,12 @@ class Grid {
     this.updateCells();
   }
 
-  /** Shows each cell's state, and the number of other participants from the `data-others` of its checkbox. */
+  /** Shows each cell's state, and the number of other participants who are free for all of it. */
   updateCells() {
     for (const { cell, column, checkbox, quarters, label } of this.cells.flat()) {
       if (!quarters.length || cell.hidden) continue; // `render` updates a cell when it becomes visible
-      const { others = "" } = checkbox.dataset;
+      const minutes = quarters.map((quarter) => 15 * (quarter % 4));
+      const others = String(this.countOthers(getCellName(checkbox.value), minutes) || "");
       const states = new Set(quarters.map((quarter) => this.states[quarter][column]));
       const state = states.size > 1 ? PARTLY : [...states][0];
       if (cell.dataset.cell === state && cell.dataset.others === others) continue;

@@ -76,7 +76,10 @@ function initPainter(root) {
   });
   document.addEventListener("keyup", (event) => { if (event.key === "Shift" && stroke) finishStroke(); });
 
-  root.addEventListener("counted", () => grid.updateCells()); // another script has updated `data-others`
+  function showCounts(countOthers) {
+    grid.countOthers = countOthers;
+    grid.updateCells();
+  }
 
   /** Shows a Map from the name of each cell to its states. Returns false, and does nothing, during a stroke. */
   function setCells(cells, { isUndoable = false } = {}) {
@@ -196,7 +199,7 @@ function initPainter(root) {
     markAllUnseen();
     pager.turnPage(Math.max(0, pager.pages.indexOf(page)) - pager.pageIndex);
   }
-  root.painter = { setCells, openAtMark };
+  root.painter = { setCells, showCounts, openAtMark };
 
   for (const element of form.querySelectorAll("[data-scripted], [data-plain]")) element.hidden = element.matches("[data-plain]");
   if (!root.hasAttribute("data-maybe")) form.querySelector("[data-brushes]").hidden = true;

@@ -1,9 +1,10 @@
-// The group's availability: fetches the suggestions and the heat map from their services, and renders them.
+// The group's availability: fetches the suggestions and the participants' times, and renders them.
 
 import { DAY_MILLISECONDS, MINUTE_MILLISECONDS, fetchJson } from "../common/elements.js";
 import { renderSuggestions } from "./event-best.js";
 import { renderHeatmap } from "./event-heatmap.js";
 import { fetchPage } from "./event-tab.js";
+import { fetchIntervals } from "./event-table.js";
 
 const latestLoads = new Map(); // by the id of their section
 
@@ -80,6 +81,11 @@ function createFormatters({ zone, eventZone, clocks, isAboutDays: isAllDay }) {
     return minutes.map((minute) => formatTime(minute * MINUTE_MILLISECONDS)).join("–");
   }
 
+  /** Returns the local time, such as `2030-01-08T10:00`, of a minute since the epoch. */
+  function toLocalTime(minute) {
+    return new Date(toLocal(minute * MINUTE_MILLISECONDS)).toISOString().slice(0, 16);
+  }
+
   /** Returns the timestamp of a local time in the event's time zone, such as `2030-01-08T10:00`. */
   function parseEventTime(localTime) {
     return fromLocal(localTime, eventTransitions);
@@ -92,7 +98,7 @@ function createFormatters({ zone, eventZone, clocks, isAboutDays: isAllDay }) {
 
   return {
     getTimeFormatter, formatDay, formatDayPrefix, formatSlot, formatWeeklySlot, formatTimeRange, formatEventDay,
-    parseEventTime,
+    parseEventTime, toLocalTime,
   };
 }
 
@@ -119,8 +125,10 @@ async function loadBestTimes() {
   return renderSuggestions(await fetchJson(source), groupData, createFormatters(groupData));
 }
 
+/** `url` is the heat map of availability-service. That has whole hours, so only its query is used. */
 async function loadHeatmap(url, groupData) {
-  return renderHeatmap(await fetchJson(url), groupData, createFormatters(groupData));
+  const intervals = await fetchIntervals(Object.fromEntries(new URL(url, location).searchParams));
+  return renderHeatmap(intervals, groupData, createFormatters(groupData));
 }
 
 export function renderGroup() {

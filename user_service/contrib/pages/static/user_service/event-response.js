@@ -1,30 +1,33 @@
 // A participant's response. The Save button is only needed for a first response without any marked hour.
 
 import { Autosave, hasSameCells, readCells, readSavedCells } from "../common/autosave.js";
+import { countGroup, getCommonGroup } from "./event-attendance.js";
 import { getOfferedHours } from "./event-hours.js";
 import { getTabName, setAddress, setTabName } from "./event-tab.js";
 
 const ALL_DAY_ROW = 24; // takes the place of the hour in a cell name
+const WEEKDAYS = ["sunday", "monday", "tuesday", "wednesday", "thursday", "friday", "saturday"];
 const NAME_NOTICES = "[data-renamed], [data-taken]";
 const ADDED_PARTICIPANT = 0; // the owner of a form with which the organizer adds someone: it equals no name
 
-/** Shows in each cell of the grid how many other participants are available, according to the heat map. */
-export function showOthersCounts({ days }) {
+/** Shows in each cell of the grid how many other participants are free for all of it, or for what is left of it today. */
+export function showOthersCounts(attendance) {
   const form = document.getElementById("answer");
   if (!form) return;
-  const counts = new Map();
-  for (const { day: weekday, hours } of days) {
-    for (const { start, available } of hours) {
-      const others = available.filter((name) => name !== form.elements.before.value);
-      for (const column of [start.slice(0, 10), weekday]) {
-        for (const row of [start.slice(11, 13), ALL_DAY_ROW]) counts.set(`${column}.${row}`, others.length || "");
+  const quartersByCell = new Map(); // an hour that a clock change repeats has one cell
+  for (const quarter of attendance.quarters) {
+    for (const column of [quarter.date, WEEKDAYS[new Date(quarter.date).getUTCDay()]]) {
+      for (const cellName of [`${column}.${quarter.hour}`, `${column}.${ALL_DAY_ROW}`]) {
+        if (!quartersByCell.has(cellName)) quartersByCell.set(cellName, []);
+        quartersByCell.get(cellName).push(quarter);
       }
     }
   }
-  for (const checkbox of form.querySelectorAll("[name=free]")) {
-    checkbox.dataset.others = counts.get(getCellName(checkbox.value)) ?? "";
-  }
-  form.querySelector("[data-painter]").dispatchEvent(new Event("counted"));
+  const others = ~attendance.toGroup([form.elements.before.value]);
+  form.querySelector("[data-painter]").painter.showCounts((cellName, minutes) => {
+    const quarters = quartersByCell.get(cellName)?.filter(({ minute }) => minutes.includes(Number(minute)));
+    return countGroup(getCommonGroup(quarters ?? []) & others);
+  });
 }
 
 export class ResponseAutosave extends Autosave {

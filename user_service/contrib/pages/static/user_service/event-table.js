@@ -5,17 +5,17 @@ import { MINUTE_MILLISECONDS, createElement, fetchJson, sortNames } from "../com
 // Spreadsheets expect semicolons in locales with a decimal comma.
 const CSV_DELIMITER = (0.5).toLocaleString(document.documentElement.lang).includes(",") ? ";" : ",";
 
-export const toEpochMinutes = (time) => Date.parse(time) / MINUTE_MILLISECONDS;
+const toEpochMinutes = (time) => Date.parse(time) / MINUTE_MILLISECONDS;
 
 /**
- * Fetches intervals within the window of a query result: the `hours` that the event offers and, by participant, the
- * `busy` times and `notPreferred`, which also includes the times marked "if needed".
+ * Fetches the event's `quorum`, and intervals within the window of a query: the `hours` that the event offers and, by
+ * participant, the `busy` times and `notPreferred`, which also includes the times marked "if needed".
  */
-async function fetchIntervals({ event, start, end, repeat }) {
-  const body = JSON.stringify({ event, start, end, repeat }); // only the window of a series can be as long as a year
+export async function fetchIntervals({ event, start, end, timezone, repeat }) {
+  const body = JSON.stringify({ event, start, end, timezone, repeat }); // only the window of a series can be as long as a year
   const options = { method: "POST", headers: { "Content-Type": "application/json" }, body };
-  const { hours, busy, if_needed: notPreferred = {} } = await fetchJson("/events/query", options);
-  return { hours, busy: new Map(Object.entries(busy)), notPreferred: new Map(Object.entries(notPreferred)) };
+  const { event: quorum, hours, busy, if_needed: notPreferred = {} } = await fetchJson("/events/query", options);
+  return { quorum, hours, busy: new Map(Object.entries(busy)), notPreferred: new Map(Object.entries(notPreferred)) };
 }
 
 /**
@@ -58,14 +58,13 @@ function formatDayAvailability(hours, busy, notPreferred, formatTimeRange) {
 }
 
 /** Returns one table for each week, with one row for each participant. */
-async function renderWeekTables(heatmap, days, formatTimeRange) {
-  const { hours, busy, notPreferred } = await fetchIntervals(heatmap);
-  const participants = sortNames([...heatmap.attendees, ...(heatmap.optional_attendees ?? [])]);
+function renderWeekTables({ hours, busy, notPreferred }, days, formatTimeRange) {
+  const participants = sortNames(busy.keys());
 
   /** Returns the texts of a day's column, in the order of `participants`. */
   function formatColumn(day) {
-    const dayStart = Math.min(...[...day.hours.values()].map(({ start }) => toEpochMinutes(start)));
-    const dayEnd = Math.max(...[...day.hours.values()].map(({ end }) => toEpochMinutes(end)));
+    const quarters = [...day.cells.values()].flat();
+    const [dayStart, dayEnd] = [quarters[0].start, quarters[quarters.length - 1].end];
     const withinDay = (intervals) => intervals.filter(([start, end]) => start < dayEnd && dayStart < end);
     const dayHours = withinDay(hours).map(([start, end]) => [Math.max(start, dayStart), Math.min(end, dayEnd)]);
     return participants.map((name) => {
@@ -101,13 +100,12 @@ function renderActions(tables) {
   return createElement("p", { className: "actions" }, printButton, csvLink);
 }
 
-/** Returns a <details> element that loads the tables when it is first opened. `days` are the columns of the heat map. */
-export function renderParticipantTable(heatmap, days, formatTimeRange) {
+/** Returns a <details> element that renders the tables when it is first opened. `days` are the columns of the heat map. */
+export function renderParticipantTable(intervals, days, formatTimeRange) {
   const details = createElement("details", { className: "who" }, createElement("summary", { textContent: gettext("Table of all answers") }));
-  details.addEventListener("toggle", async () => {
-    const tables = await renderWeekTables(heatmap, days, formatTimeRange).catch(() => null);
-    const content = tables ?? [gettext("This can’t be loaded right now. Reload the page to try again.")];
-    details.append(renderActions(tables ?? []), createElement("div", { className: "scroll" }, ...content));
+  details.addEventListener("toggle", () => {
+    const tables = renderWeekTables(intervals, days, formatTimeRange);
+    details.append(renderActions(tables), createElement("div", { className: "scroll" }, ...tables));
   }, { once: true });
   details.open = Boolean(document.querySelector(".who[open]")); // it may replace one that is open
   return details;

@@ -7,6 +7,7 @@ import { claimTab, fetchPage, getTabName, setTabName } from "./event-tab.js";
 // Indirect dependencies. Importing them here lets the browser fetch all modules in parallel.
 import "../common/autosave.js";
 import "../common/elements.js";
+import "./event-attendance.js";
 import "./event-best.js";
 import "./event-heatmap.js";
 import "./event-table.js";
