@@ -93,9 +93,10 @@ def test_search_selects_a_time_zone_only_while_it_is_the_only_match(system: Syst
     nothing, several = "Not in the list. Try a large city nearby.", "Choose one of the matches in the list."
 
     for city, tz_name, hint in [
-        ("Munich", "Europe/Berlin", nothing),
-        ("Boston", "Europe/Berlin", nothing),
-        ("Delhi", "Europe/Berlin", nothing),
+        ("Heidelberg", "Europe/Berlin", nothing),
+        ("Bern", "Europe/Berlin", nothing),  # not São Bernardo do Campo
+        ("Mumb", "Europe/Berlin", f"Mumbai: Asia/Kolkata. {several}"),
+        ("Hyderabad", "Europe/Berlin", f"Hyderabad: Asia/Karachi, Hyderabad: Asia/Kolkata. {several}"),
         ("東京", "Europe/Berlin", nothing),
         ("Tokyo Bay", "Europe/Berlin", nothing),
         ("Porto", "Europe/Berlin", several),
@@ -104,8 +105,52 @@ def test_search_selects_a_time_zone_only_while_it_is_the_only_match(system: Syst
     ]:
         search.clear()
         search.press_sequentially(city)
-        assert (city, zones.input_value()) == (city, tz_name)
         expect(page.locator(".zone-search + [aria-live]")).to_have_text(hint)
+        assert (city, zones.input_value()) == (city, tz_name)
+
+
+def test_search_finds_the_time_zone_of_a_large_city(system: System, open_page: OpenPage) -> None:
+    page = open_page(f"{system.users}/week", timezone_id="UTC")
+    zones, search = page.get_by_label("Time zone"), page.get_by_label("Search for a city")
+    count_loads = "performance.getEntriesByType('resource').filter(({ name }) => name.includes('cities')).length"
+    assert page.evaluate(count_loads) == 0
+
+    for text, city, tz_name in [
+        ("Mumbai", "Mumbai", "Asia/Kolkata"),
+        ("beijing", "Beijing", "Asia/Shanghai"),
+        ("San Francisco", "San Francisco", "America/Los_Angeles"),
+        ("Boston", "Boston", "America/New_York"),
+        ("Munich", "Munich", "Europe/Berlin"),
+        ("Frankfurt", "Frankfurt am Main", "Europe/Berlin"),
+        ("Krakow", "Kraków", "Europe/Warsaw"),
+    ]:
+        search.clear()
+        search.press_sequentially(text)
+        expect(page.locator(".zone-search + [aria-live]")).to_have_text(f"{city}: {tz_name}")
+        expect(zones).to_have_value(tz_name)
+    assert page.evaluate(count_loads) == 1
+
+
+def test_every_city_has_a_time_zone_of_the_list(system: System, open_page: OpenPage) -> None:
+    page = open_page(f"{system.users}/week")
+    cities = requests.get(f"{system.users}/static/common/cities.json", timeout=30).json()["cities"]
+
+    assert set(cities) <= set(page.get_by_label("Time zone").locator("option").all_text_contents())
+
+
+def test_search_finds_time_zones_while_the_cities_cannot_be_loaded(system: System, open_page: OpenPage) -> None:
+    page = open_page(f"{system.users}/week", timezone_id="UTC")
+    zones, search = page.get_by_label("Time zone"), page.get_by_label("Search for a city")
+    page.context.set_offline(True)
+    search.fill("Lisbon")
+    expect(zones).to_have_value("Europe/Lisbon")
+    search.fill("Mumbai")
+    expect(page.get_by_text("Not in the list.")).to_be_visible()
+
+    page.context.set_offline(False)
+    search.fill("Boston")
+
+    expect(zones).to_have_value("America/New_York")
 
 
 def test_time_zone_of_one_search_is_stored_although_the_next_finds_nothing(system: System, open_page: OpenPage) -> None:
@@ -121,7 +166,7 @@ def test_time_zone_of_one_search_is_stored_although_the_next_finds_nothing(syste
     page.get_by_label("Name").fill("Inês")
 
     search.clear()
-    search.press_sequentially("Munich")
+    search.press_sequentially("Heidelberg")
     page.get_by_role("button", name="Continue").click()
 
     page.wait_for_url("**/week/ines@example.org*")

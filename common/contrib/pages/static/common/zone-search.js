@@ -2,10 +2,35 @@
 
 // Adds a search field to each time zone list, which filters its options. It selects one only while no other matches.
 
+const CITIES_URL = new URL("cities.json", document.currentScript.src);
+const MAX_NAMED_CITIES = 3;
+let cities = null;
+let citiesRequest = null;
+
 /** Returns each word after a space, without accents, so that a search matches only from the start of a word. */
 const toWords = (text) => ` ${text.normalize("NFKD").toLowerCase().replace(/[\p{M}'’]/gu, "").replace(/[^\p{L}\d]+/gu, " ").trim()}`;
 
-for (const select of document.querySelectorAll("select[data-zones]")) {
+/** Loads `cities` once. After a failure, the next call tries again. */
+function loadCities() {
+  citiesRequest ??= fetch(CITIES_URL).then((response) => response.json()).then((data) => {
+    cities = Object.entries(data.cities).flatMap(([zone, names]) => names.map((name) => ({ zone, name, words: toWords(name) })));
+  }).catch(() => { citiesRequest = null; });
+  return citiesRequest;
+}
+
+/**
+ * Returns the cities whose names start with these words, one for each time zone. `isComplete` is false if the last word
+ * is only begun: a town that the list lacks must not select the zone of a city whose name starts like it.
+ */
+function findCities(words) {
+  const begun = (cities ?? []).filter((city) => city.words.startsWith(words));
+  const complete = begun.filter((city) => `${city.words} `.startsWith(`${words} `));
+  const found = complete.length ? complete : begun;
+  const isFirstOfZone = (city) => found.find(({ zone }) => zone === city.zone) === city;
+  return { found: found.filter(isFirstOfZone), isComplete: complete.length > 0 };
+}
+
+function addZoneSearch(select) {
   const allOptions = [...select.options];
   const search = Object.assign(document.createElement("input"), {
     type: "search", className: "zone-search", placeholder: gettext("Search for a city"), autocomplete: "off",
@@ -14,17 +39,39 @@ for (const select of document.querySelectorAll("select[data-zones]")) {
   search.setAttribute("aria-label", search.placeholder);
   hint.setAttribute("aria-live", "polite");
   let chosenZone, onlyMatch;
-  search.addEventListener("change", () => { onlyMatch = null; }); // the search is over, so its match counts as chosen
-  search.addEventListener("input", () => {
+  let isWaitingForCities = false;
+
+  function filterOptions() {
     if (select.value !== onlyMatch) chosenZone = select.value;
     const words = toWords(search.value);
-    const matches = allOptions.filter(({ value }) => toWords(value).includes(words));
-    onlyMatch = matches.length === 1 ? matches[0].value : null;
+    const named = allOptions.filter(({ value }) => toWords(value).includes(words));
+    const { found, isComplete } = named.length ? { found: [], isComplete: true } : findCities(words);
+    const matches = named.length ? named : allOptions.filter(({ value }) => found.some(({ zone }) => zone === value));
+    onlyMatch = matches.length === 1 && isComplete ? matches[0].value : null;
     select.replaceChildren(...allOptions.filter((option) => !matches.length || matches.includes(option) || option.value === chosenZone));
     select.value = onlyMatch ?? chosenZone;
+    const zonesOfCities = found.map(({ name, zone }) => `${name}: ${zone}`).slice(0, MAX_NAMED_CITIES).join(", ");
     const advice = matches.length ? gettext("Choose one of the matches in the list.") : gettext("Not in the list. Try a large city nearby.");
-    hint.textContent = onlyMatch || !words.trim() ? "" : advice;
+    const needsAdvice = !onlyMatch && words.trim() && (matches.length || !isWaitingForCities);
+    hint.textContent = [zonesOfCities, needsAdvice && advice].filter(Boolean).join(". ");
+  }
+
+  search.addEventListener("change", () => { onlyMatch = null; }); // the search is over, so its match counts as chosen
+  search.addEventListener("input", async () => {
+    isWaitingForCities = !cities;
+    filterOptions();
+    await loadCities();
+    if (!isWaitingForCities) return;
+    isWaitingForCities = false;
+    filterOptions();
+    if (onlyMatch) select.dispatchEvent(new Event("input", { bubbles: true })); // the form has handled the keystroke
+    if (document.activeElement !== search) onlyMatch = null;
   });
-  select.addEventListener("change", () => { hint.textContent = ""; });
+  select.addEventListener("change", () => {
+    isWaitingForCities = false;
+    hint.textContent = "";
+  });
   select.after(search, hint);
 }
+
+for (const select of document.querySelectorAll("select[data-zones]")) addZoneSearch(select);
