@@ -6,7 +6,7 @@ from urllib.parse import urlencode
 import pytest
 import requests
 
-from tests.support import webkit
+from tests.support import firefox, webkit
 from tests.support.browser import TIMEZONE
 from tests.support.browser_drivers import (
     CachingChromiumVisitor,
@@ -37,8 +37,8 @@ also_in_webkit = pytest.mark.parametrize("visitor", ["chromium", pytest.param("w
 
 @pytest.fixture
 def visitor(request, system):
-    if getattr(request, "param", "chromium") == "webkit":
-        with webkit.open_browser(TIMEZONE) as remote:
+    if driver := {"webkit": webkit, "firefox": firefox}.get(getattr(request, "param", "")):
+        with driver.open_browser(TIMEZONE) as remote:
             yield SeleniumVisitor(remote)
     else:
         yield CachingChromiumVisitor(request.getfixturevalue("caching_page"))
@@ -198,6 +198,21 @@ def test_invited_user_unmarks_an_hour(visitor, system, bob, last_target, has_sto
     visitor.click(last_target)
 
     eventually(lambda: fetch_days() == ["monday"], "the corrected week")
+
+
+@extended
+@pytest.mark.parametrize("visitor", ["chromium", "firefox"], indirect=True)
+def test_painted_hour_survives_back_from_a_conflict_about_the_week(visitor, system, bob):
+    visitor.open(f"{system.users}/week/{bob}")
+    requests.patch(f"{system.users}/users/{bob}", json={"name": "Robert"}, timeout=30).raise_for_status()
+    visitor.click(week_cell("Friday 10:00"))
+    visitor.click(button("Save"))
+    visitor.wait_for(button("Keep mine"))
+
+    visitor.evaluate("void (document.querySelector('[data-unsaved]').removeAttribute('data-unsaved'), history.back())")
+
+    visitor.wait_for("//*[@data-state][.='Not saved yet']")
+    visitor.wait_for(f"{week_cell('Friday 10:00')}[@aria-selected='true']")
 
 
 @extended

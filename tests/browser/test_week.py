@@ -400,6 +400,48 @@ def test_concurrent_change_of_a_setting_shows_both_weeks(
     assert fetch_intervals() == [NINE_TO_TWELVE, weekly_interval("sunday", "09:00", "10:00")]
 
 
+@pytest.fixture
+def conflict_page(system: System, ann: str, week: str, open_page: OpenPage) -> Page:
+    """Ann has painted an hour and pressed Save, after her name was changed elsewhere."""
+    page = open_page(week)
+    page.on("dialog", lambda dialog: dialog.accept())
+    requests.patch(system.users + ann, json={"name": "Anna"}, timeout=30).raise_for_status()
+    hour(page, "Sunday 10:00").click()
+    page.get_by_role("button", name="Save", exact=True).click()
+    expect(page.get_by_role("button", name="Keep mine")).to_be_visible()
+    page.wait_for_load_state()
+    return page
+
+
+@pytest.mark.extended
+def test_hour_stays_a_draft_if_keep_mine_is_pressed_offline(
+    conflict_page: Page, week: str, fetch_intervals: Any
+) -> None:
+    page = conflict_page
+    page.context.set_offline(True)
+    page.get_by_role("button", name="Keep mine").click()
+    expect(page.get_by_text("The server can’t be reached.")).to_be_visible()
+    page.context.set_offline(False)
+
+    page.goto(week)
+
+    expect(hour(page, "Sunday 10:00")).to_have_attribute("aria-selected", "true")
+    expect(page.locator("[data-state]")).to_have_text("Not saved yet")
+    save(page)
+    assert fetch_intervals() == [NINE_TO_TWELVE, SUNDAY_AT_TEN]
+
+
+@pytest.mark.extended
+@pytest.mark.parametrize(("choice", "hour_count"), [("Keep mine", 4), ("Discard mine", 3)])
+def test_decision_about_a_conflict_ends_the_draft(conflict_page: Page, choice: str, hour_count: int) -> None:
+    conflict_page.get_by_role("button", name=choice).click()
+
+    expect(selected(conflict_page)).to_have_count(hour_count)
+    conflict_page.wait_for_load_state()
+    expect(conflict_page.locator("[data-state]")).to_have_text("")
+    assert "w2meet-draft" not in conflict_page.evaluate("Object.keys(sessionStorage).join()")
+
+
 @pytest.mark.extended
 def test_without_javascript_the_hours_are_checkboxes(week: str, open_page: OpenPage, fetch_intervals: Any) -> None:
     page = open_page(week, java_script_enabled=False)

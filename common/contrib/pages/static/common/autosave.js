@@ -39,7 +39,6 @@ export class Autosave {
     this.form = form;
     this.painter = form.querySelector("[data-painter]").painter;
     this.statusElement = form.querySelector("[data-state]");
-    this.draftKey = `w2meet-draft ${location.pathname}`;
     this.savedCells = readSavedCells(form);
     this.unconfirmedCells = new Set(); // their names: they were sent, so their saved value is unknown
     this.wasRedisplayed = form.hasAttribute("data-unsaved");
@@ -61,7 +60,12 @@ export class Autosave {
       this.markUnconfirmed();
       this.update(TIMEOUT_MILLISECONDS); // in case the page is still open by then
     });
-    form.addEventListener("sent", () => this.close()); // by send.js
+    form.addEventListener("sent", () => this.close()); // by send.js, like the next one
+    form.addEventListener("conflict", () => {
+      this.isHeld = true;
+      this.update();
+      this.close(true); // the visitor may leave the next page without a decision
+    });
     addEventListener("click", (event) => this.handleClick(event));
     document.addEventListener("visibilitychange", () => { if (document.hidden && this.timer) this.save(); });
     // In Firefox, a page from the back/forward cache gets an outdated sessionStorage. This listener keeps it out of there.
@@ -97,7 +101,7 @@ export class Autosave {
     this.timer = isUnsaved && !this.isHeld && this.canSave() ? setTimeout(() => this.save(), delay) : null;
     const changes = this.getChanges();
     this.form.elements.shown.value = this.formatShown(this.savedCells, changes);
-    this.isDraftStored = writeStorage(this.draftKey, isUnsaved ? this.buildDraft(changes) : null);
+    this.isDraftStored = writeStorage(DRAFT_KEY, isUnsaved ? this.buildDraft(changes) : null);
     recordSave(); // a cached copy of this page is outdated
 
     const isOnItsWay = Boolean(this.timer) && !this.problem;
@@ -191,7 +195,7 @@ export class Autosave {
     clearTimeout(this.timer);
     Object.assign(this, { isClosed: true, timer: null });
     delete this.form.dataset.unsaved;
-    if (!keepsDraft) writeStorage(this.draftKey, null);
+    if (!keepsDraft) writeStorage(DRAFT_KEY, null);
   }
 
   // Drafts. In another time zone, a quarter is recognized by `data-start`, which numbers the first quarter of its cell.
@@ -208,7 +212,7 @@ export class Autosave {
   }
 
   restoreDraft() {
-    const draft = readStorage(this.draftKey);
+    const draft = readStorage(DRAFT_KEY);
     const [owner] = this.getOwners();
     if (!draft?.owners.includes(owner)) return;
     const isSameTimezone = draft.timezone === this.form.dataset.timezone;

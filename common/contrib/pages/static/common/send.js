@@ -6,6 +6,7 @@
 
 const RETRYABLE_STATUSES = [429, 502, 503, 504];
 const TIMEOUT_MILLISECONDS = 30_000;
+const DRAFT_KEY = `w2meet-draft ${location.pathname}`; // see autosave.js
 
 // sessionStorage may be blocked or full.
 
@@ -100,8 +101,8 @@ function submitInBackground(form) {
     const formData = new FormData(form);
     if (submitter?.name) formData.append(submitter.name, submitter.value);
     const response = await postForm(form, formData);
-    // After a 412, the next page has the input and decides about it.
-    if (response && (isSaved(response) || response.status === 412)) form.dispatchEvent(new Event("sent"));
+    if (response && isSaved(response)) form.dispatchEvent(new Event("sent"));
+    if (response?.status === 412) form.dispatchEvent(new Event("conflict")); // the next page decides about the input
     if (response?.status === 204) {
       form.removeAttribute("data-unsaved");
       if (isSaved(response) && !form.hasAttribute("data-creates")) recordSave();

@@ -39,7 +39,7 @@ if (previous && hasSameCells(previous.current, currentCells)) {
 }
 const storeOriginal = () => writeStorage(originalKey, { original: [...originalCells], current: [...readCells(form)] });
 form.addEventListener("input", storeOriginal);
-form.addEventListener("sent", () => writeStorage(originalKey, null));
+for (const type of ["sent", "conflict"]) form.addEventListener(type, () => writeStorage(originalKey, null));
 
 form.addEventListener("click", ({ target }) => {
   if (!target.matches("[href$='?switch']") || hasSameCells(originalCells, readCells(form))) return;
