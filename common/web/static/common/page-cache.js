@@ -9,11 +9,14 @@ addEventListener("pagehide", ({ persisted }) => { if (persisted) setAutocomplete
 addEventListener("pageshow", () => setAutocomplete("off"));
 
 // A logout deletes the cookie that `data-visit` repeats. Pages of that login may still be open or cached, also those of
-// the other services, which Clear-Site-Data does not reach. They are loaded again, and their tab's drafts are deleted.
+// the other services. They are loaded again, or replaced with `data-exit-url`, and their tab's drafts are deleted.
 {
   const key = "w2meet_visit";
-  const { visit } = document.documentElement.dataset;
+  const { visit: servedVisit, exitUrl } = document.documentElement.dataset;
   const hasEnded = (value) => Boolean(value) && !document.cookie.split("; ").includes(`${key}=${value}`);
+  // A proxy may make all cookies HttpOnly. Only a cookie that this script has seen can end.
+  const isCookieHidden = hasEnded(servedVisit);
+  const visit = isCookieHidden ? "" : servedVisit;
 
   const updateStorage = () => {
     try {
@@ -24,12 +27,15 @@ addEventListener("pageshow", () => setAutocomplete("off"));
     }
   };
 
-  const leaveIfEnded = () => {
-    if (!hasEnded(visit) || document.hidden) return;
+  const leaveIfEnded = (event) => {
+    const mayHaveEnded = isCookieHidden && event.persisted; // then only the server can tell
+    if (!mayHaveEnded && (!hasEnded(visit) || document.hidden)) return;
+    event.stopImmediatePropagation(); // other scripts would update the page
     updateStorage();
     document.documentElement.hidden = true;
     document.querySelector("[data-unsaved]")?.removeAttribute("data-unsaved");
-    history.replaceState(null, "", location.pathname + location.search); // or a reload could repeat a POST
+    const url = (visit && exitUrl) || location.pathname + location.search;
+    history.replaceState(null, "", url); // or a reload could repeat a POST
     location.reload();
   };
 
