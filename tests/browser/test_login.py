@@ -239,11 +239,10 @@ def test_sharing_is_set_on_the_week_page(has_script: bool, system: System, token
     assert get_json(system, f"/users/{ANN}/sharing", token) == {"rule": "everyone", "people": []}
 
 
-def log_out_and_go_back(page: Page, system: System, *, forgets_events: bool = False) -> str:
+def log_out_and_go_back(page: Page, system: System) -> str:
     """Return the HTML that the Back button shows in place of the current page after a logout."""
     page.wait_for_load_state()  # Chromium does not cache a page that is left while it loads
     page.goto(f"{system.users}/login")
-    page.get_by_label("Forget the last").set_checked(forgets_events)
     page.get_by_role("button", name="Log out").click()
     expect(page.get_by_role("heading", name="Log in", exact=True)).to_be_visible()
 
@@ -254,7 +253,8 @@ def log_out_and_go_back(page: Page, system: System, *, forgets_events: bool = Fa
         return session.send("Runtime.evaluate", {"expression": expression})["result"].get("value")
 
     evaluate("window.isLeft = true; history.go(-2)")
-    eventually(lambda: evaluate("!window.isLeft && document.readyState === 'complete'"), "the earlier page")
+    is_shown = "!window.isLeft && document.readyState === 'complete' && !document.documentElement.hidden"
+    eventually(lambda: evaluate(is_shown), "the earlier page")
     return str(evaluate("document.documentElement.outerHTML"))
 
 
@@ -270,26 +270,7 @@ def test_back_button_shows_no_personal_link_after_a_logout(system: System, token
 
     html = log_out_and_go_back(page, system)
 
-    assert "Lunch" in html
     assert re.findall(r"/event/\w{16}#\w{24}", html) == []
-
-
-def test_back_button_shows_no_forgotten_personal_link(
-    system: System, token: str, issue: IssueToken, caching_page: Page
-) -> None:
-    poll = requests.post(f"{system.users}/events", json=LUNCH, headers=auth_headers(issue(BOB)), timeout=30).json()
-    page = caching_page
-    page.goto(f"{system.users}/login?next=/event/{poll['id']}")
-    log_in(page, token)
-    page.wait_for_url(f"{system.users}/event/{poll['id']}")
-    page.get_by_label("Your name", exact=True).fill("Dora")
-    page.get_by_role("button", name="Save", exact=True).click()
-    page.get_by_role("button", name="No, I’m someone else").click()
-    page.get_by_label("Your name", exact=True).fill("Dora")
-    page.get_by_role("button", name="Save", exact=True).click()
-    link = page.locator("#personal input").input_value()
-
-    assert link not in log_out_and_go_back(page, system, forgets_events=True)
 
 
 def test_back_button_shows_no_key_from_the_browsable_api_after_a_logout(

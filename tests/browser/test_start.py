@@ -1,11 +1,15 @@
 """The start page, and the links and redirects to it."""
 
+from datetime import timedelta
+from urllib.parse import urlencode, urlsplit
+
 import pytest
+import requests
 from playwright.sync_api import Request, expect
 
 from tests.support.accessibility import double_text_size
-from tests.support.browser import PHONE, OpenPage, Touchscreen, get_center
-from tests.support.event_page import Event
+from tests.support.browser import PHONE, TIMEZONE, OpenPage, Touchscreen, get_center, weekly_interval
+from tests.support.event_page import DAY, Event
 from tests.support.servers import System
 
 
@@ -115,3 +119,27 @@ def test_touch_selects_days_across_weeks_and_scrolls_vertically(system: System, 
 
     page.wait_for_function("scrollY > 50")
     expect(page.locator("[name=dates]:checked")).to_have_count(3)
+
+
+@pytest.mark.extended
+def test_remembered_user_keeps_the_link_to_her_meeting_and_sees_her_conflict(
+    system: System, open_page: OpenPage, ann: str, bob: str
+) -> None:
+    monday = DAY + timedelta(days=-DAY.weekday() % 7)
+    email = ann.removeprefix("/users/")
+    slot = {"start": f"{monday}T10:00:00", "end": f"{monday}T11:00:00", "timezone": TIMEZONE}
+    page = open_page(f"{system.users}/week?{urlencode({'email': email})}", timezone_id=TIMEZONE)
+    page.goto(f"{system.users}/event/book?{urlencode({'attendees': [email, bob], **slot}, doseq=True)}")
+    page.get_by_role("button", name="Book", exact=True).click()
+    expect(page.get_by_role("heading", name="Who is invited")).to_be_visible()
+    path = urlsplit(page.url).path
+    for _ in range(99):
+        page.request.get(Event(system).link)
+    week = {"intervals": [weekly_interval("friday", "09:00", "12:00")]}
+    requests.put(f"{system.users}{ann}/availability", json=week, timeout=30).raise_for_status()
+
+    page.goto(f"{system.users}/start")
+
+    expect(page.locator("#upcoming a")).to_have_attribute("href", path)
+    expect(page.locator("#upcoming .conflict")).to_have_text("You’re no longer free")
+    expect(page.locator("#upcoming .others")).to_have_count(0)

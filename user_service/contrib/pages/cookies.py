@@ -3,8 +3,7 @@
 import re
 from collections.abc import Iterable
 from enum import StrEnum
-from http.cookies import Morsel
-from itertools import islice, product
+from itertools import islice
 
 from django.http import HttpRequest, HttpResponse
 
@@ -22,8 +21,7 @@ _RECENT_EVENTS_COOKIE = "w2meet_events"
 _LOGIN_EVENTS_COOKIE = re.compile(rf"{_RECENT_EVENTS_COOKIE}_[0-9a-f]{{8}}")
 
 MAX_OTHER_KEYS = 20
-# `forget_events` sends three headers for each. By default, HAProxy accepts 101 headers.
-MAX_RECENT_EVENTS = 20
+MAX_RECENT_EVENTS = 100  # a cookie of 1.7 kB
 # The longest lifetime that browsers allow. Cookies do not expire with their event, because an update can extend it.
 _MAX_AGE_SECONDS = 400 * 24 * 3600
 _FLASH_SECONDS = 60
@@ -77,24 +75,29 @@ def replace_keys(
 
 
 def get_recent_event_ids(request: HttpRequest, caller: Caller | None) -> list[str]:
-    """Return the events that this browser has opened under the caller's login, and then those opened without one."""
-    return _merge_recent_events(request, [_get_recent_events_cookie(caller), _RECENT_EVENTS_COOKIE])
+    """Return the events that this browser has opened under the caller's login or, for a guest, without one."""
+    values = request.COOKIES.get(_get_recent_events_cookie(caller), "").lower().split(_SEPARATOR)
+    return list(islice(filter(None, values), MAX_RECENT_EVENTS))
 
 
 def add_recent_event(request: HttpRequest, response: HttpResponse, event_id: str, caller: Caller | None) -> None:
+    """Put an event first in the caller's list. A login's list replaces those of others, which limits the cookies."""
     name = _get_recent_events_cookie(caller)
-    event_ids = list(dict.fromkeys([event_id, *_get_event_ids(request, name)]))
+    if name != _RECENT_EVENTS_COOKIE:
+        for other_name in _get_login_cookies(request) - {name}:
+            response.delete_cookie(other_name, samesite="Lax")
+    event_ids = list(dict.fromkeys([event_id, *get_recent_event_ids(request, caller)]))
     _set_cookie(request, response, name, _SEPARATOR.join(event_ids[:MAX_RECENT_EVENTS]), "/")
 
 
-def forget_events(request: HttpRequest, response: HttpResponse, *, include_guests: bool) -> None:
-    """Delete the lists of events that logins have opened. `include_guests` adds the list of guests, and all keys."""
-    names = [name for name in request.COOKIES if _LOGIN_EVENTS_COOKIE.fullmatch(name)]
-    if include_guests:
-        names.insert(0, _RECENT_EVENTS_COOKIE)
-        _delete_event_cookies(response, _merge_recent_events(request, names))
-    for name in names:
+def forget_events(request: HttpRequest, response: HttpResponse) -> None:
+    """Delete all lists of recent events. That of guests has what a user opened before logging in."""
+    for name in (_RECENT_EVENTS_COOKIE, *_get_login_cookies(request)):
         response.delete_cookie(name, samesite="Lax")
+
+
+def _get_login_cookies(request: HttpRequest) -> set[str]:
+    return set(filter(_LOGIN_EVENTS_COOKIE.fullmatch, request.COOKIES))
 
 
 def _get_recent_events_cookie(caller: Caller | None) -> str:
@@ -102,11 +105,6 @@ def _get_recent_events_cookie(caller: Caller | None) -> str:
     if caller is None or caller.email is None:
         return _RECENT_EVENTS_COOKIE
     return f"{_RECENT_EVENTS_COOKIE}_{hash_key(caller.user_id or caller.email)[:8]}"
-
-
-def _merge_recent_events(request: HttpRequest, cookie_names: Iterable[str]) -> list[str]:
-    event_ids = dict.fromkeys(event_id for name in cookie_names for event_id in _get_event_ids(request, name))
-    return list(event_ids)[:MAX_RECENT_EVENTS]
 
 
 def prefers_event_timezone(request: HttpRequest) -> bool:
@@ -133,20 +131,6 @@ def set_flash(request: HttpRequest, response: HttpResponse, event_id: str, flash
 def clear_flash(request: HttpRequest, response: HttpResponse) -> None:
     if get_flash(request):
         response.delete_cookie(_FLASH_COOKIE, path=request.path, samesite="Lax")
-
-
-def _get_event_ids(request: HttpRequest, cookie_name: str) -> list[str]:
-    values = request.COOKIES.get(cookie_name, "").lower().split(_SEPARATOR)
-    return list(islice(filter(None, values), MAX_RECENT_EVENTS))
-
-
-def _delete_event_cookies(response: HttpResponse, event_ids: Iterable[str]) -> None:
-    for event_id, name in product(event_ids, (*KEY_COOKIES, _TIMEZONE_CHOICE_COOKIE)):
-        # delete_cookie() keeps one cookie per name, but these differ only in their path.
-        expired: Morsel[str] = Morsel()
-        expired.set(name, "", "")
-        expired.update({"path": event_path(event_id), "max-age": "0", "samesite": "Lax"})
-        response.cookies[f"{name} {event_id}"] = expired
 
 
 def _set_cookie(

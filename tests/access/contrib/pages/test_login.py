@@ -131,23 +131,6 @@ def test_session_ends_when_somebody_else_becomes_the_user_of_its_email(
         assert api_request("GET", f"/users/{ANN}", log_in_at_provider(ANN)).status_code == 200
 
 
-@pytest.mark.parametrize("forget", [True, False])
-def test_logout_forgets_the_keys_of_the_browser_on_demand(api_request: APIRequest, ann: str, *, forget: bool) -> None:
-    lunch = {"title": "Lunch", "timezone": "UTC", "dates": ["2030-01-07"], "start": "11:00", "end": "15:00"}
-    pages = [api_request("POST", "/events", ann, lunch)["Location"].replace("/events/", "/event/") for _ in range(2)]
-    ann_browser = log_in(ann)
-    for page in pages:
-        ann_browser.get(page)
-    assert ann_browser.get("/start").text.count(">Lunch") == 2
-
-    response = submit_form(ann_browser, "/logout", "/login", **({"forget": "on"} if forget else {}))
-
-    deleted = {(cookie.key, cookie["path"]) for cookie in response.cookies.values() if cookie["max-age"] == "0"}
-    assert deleted == (
-        {(f"w2meet_event{part}", page) for part in ("", "_clock", "_others") for page in pages} if forget else set()
-    )
-
-
 def test_events_that_a_login_has_opened_are_listed_only_for_that_login(api_request, ann, bob, root) -> None:
     guests, anns = (
         api_request("POST", "/events", root, LUNCH | {"title": title})["Location"].replace("/events/", "/event/")
@@ -162,28 +145,35 @@ def test_events_that_a_login_has_opened_are_listed_only_for_that_login(api_reque
     browser.get(guests)
     submit_form(browser, "/login", token=ann)
     browser.get(anns)
-    assert list_titles() == ["Choir", "Therapy"]
+    assert list_titles() == ["Therapy"]
+    assert "Choir" not in browser.get("/event/new").text
 
     del browser.cookies[authentication.SESSION_COOKIE]  # it has expired
+    browser.get(anns, {"timezone": "UTC"})  # her tab still polls
     assert list_titles() == ["Choir"]
     submit_form(browser, "/login", token=bob)
-    assert list_titles() == ["Choir"]
+    assert list_titles() == []
 
     submit_form(browser, "/logout", "/login")
-    assert list_titles() == ["Choir"]
+    assert list_titles() == []
     assert not any(anns.removeprefix("/event/") in cookie.value for cookie in browser.cookies.values())
 
 
-@pytest.mark.parametrize(("fields", "max_bytes"), [({}, 2000), ({"forget": "1"}, 15_000)])
-def test_logout_fits_the_header_limits_of_proxies(ann: str, fields: dict[str, str], max_bytes: int) -> None:
-    """HAProxy accepts 101 headers. nginx accepts 4 kB, or 16 kB as the manual configures it."""
-    browser = log_in(ann)
-    browser.cookies["w2meet_events"] = ".".join(f"{number:016}" for number in range(MAX_RECENT_EVENTS))
+def test_lists_of_a_shared_browser_fit_the_header_limits_of_proxies(api_request, ann, bob, root) -> None:
+    """By default, nginx accepts 4 kB of response headers."""
+    path = api_request("POST", "/events", root, LUNCH)["Location"].replace("/events/", "/event/")
+    browser = Client()
 
-    response = submit_form(browser, "/logout", "/login", **fields)
+    for token in (ann, bob, root):
+        submit_form(browser, "/login", token=token)
+        [name] = (name for name, cookie in browser.get(path).cookies.items() if path[-16:] == cookie.value)
+        browser.cookies[name] = ".".join(f"{number:016}" for number in range(MAX_RECENT_EVENTS))
+        response = browser.get(path)
+        del browser.cookies[authentication.SESSION_COOKIE]
 
-    assert len(response.cookies.output()) + len(response.serialize_headers()) < max_bytes
-    assert len(response.cookies) + len(response.headers) <= 75  # gunicorn adds a few, and keys of release 1.9 up to 21
+    assert len(response.cookies.output()) + len(response.serialize_headers()) < 4000
+    assert [cookie.key for cookie in browser.cookies.values() if path[-16:] in cookie.value] == [name]
+    assert browser.cookies[name].value.count(".") + 1 == MAX_RECENT_EVENTS
 
 
 def test_failed_logout_still_forgets_events_and_prompts_at_the_provider(ann: str, settings: Any) -> None:
@@ -193,7 +183,7 @@ def test_failed_logout_still_forgets_events_and_prompts_at_the_provider(ann: str
     browser.cookies["w2meet_events"] = "0" * 16
 
     with unreachable_redis():
-        response = submit_form(browser, "/logout", "/login", forget="on")
+        response = submit_form(browser, "/logout", "/login")
 
     assert (response.status_code, browser.cookies["w2meet_events"].value) == (503, "")
     assert services.PROMPT_COOKIE in browser.cookies

@@ -369,7 +369,7 @@ def test_start_page_lists_the_events_that_this_browser_has_opened(organizer: Cli
 
     links = re.findall(r'<a href="(/event/\w{16})">.*?<bdi>(.+?)</bdi>', page)
     assert links == [(lunch, "Lunch"), (dinner, "Dinner")]
-    cookie = opened.cookies["w2meet_events"]  # ids alone, so that twenty events fit
+    cookie = opened.cookies["w2meet_events"]  # ids alone, so that 100 events fit
     assert (cookie.value, cookie["httponly"]) == (f"{lunch[-16:]}.{dinner[-16:]}", True)
     scheduled = {"begin": f"{DAY}T12:30", "timezone": "Europe/Berlin"}
     assert organizer.post(f"{dinner}/slot", read_form(organizer.get(dinner)) | scheduled).status_code == 302

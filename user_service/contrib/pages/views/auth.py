@@ -7,9 +7,9 @@ from user_service.contrib.pages import cookies
 
 
 class LogoutView(openid_views.LogoutView):
-    """End the session, and forget the events that it has opened. `forget` also deletes the cookies of guests."""
+    """End the session, and delete the browser's lists of recent events. The keys of guests stay."""
 
     def post(self, request: HttpRequest) -> HttpResponse:
         response = super().post(request)
-        cookies.forget_events(request, response, include_guests="forget" in request.POST)
+        cookies.forget_events(request, response)
         return response
