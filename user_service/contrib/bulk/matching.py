@@ -42,10 +42,8 @@ class _Person:
         fields = dict(row.values)
         del fields["email"]
         name, timezone = fields.pop("name", ""), fields.pop("timezone", "")
-        if row.is_correction or not self.hours:
-            self.hours = row.hours or self.hours
-        else:
-            self.hours = add_hours(self.hours, row.hours)
+        is_added = self.hours and not row.is_correction
+        self.hours = add_hours(self.hours, row.hours) if is_added else row.hours or self.hours
         if timezone and self.timezone and timezone != self.timezone and not row.is_correction:
             raise ValueError(f"{timezone} contradicts {self.timezone}")
         self.name = name or self.name
@@ -94,7 +92,8 @@ class People:
         """
         while batch := list(islice(rows, BATCH_SIZE)):
             stored_keys = _get_stored_name_keys([email for row in batch if row.other_emails for email in row.emails])
-            offered_by = _list_offers(batch) if stored_keys else set()
+            named = [row for row in batch if row.values] if stored_keys else []
+            offered_by = {(email, _build_name_key(row.values.get("name", ""))) for row in named for email in row.emails}
             for row in batch:
                 if row.values:
                     yield from self._add(self._select_email(row, stored_keys, offered_by), row)
@@ -140,11 +139,6 @@ class People:
 def _get_stored_name_keys(emails: list[str]) -> dict[str, str]:
     records = zip(emails, users.get_records(emails) if emails else [], strict=True)
     return {email: _build_name_key(decode_user(email, record).name) for email, record in records if record}
-
-
-def _list_offers(rows: list[ImportRow]) -> set[tuple[str, str]]:
-    """Return each address of the rows, with the name key of its row."""
-    return {(email, _build_name_key(row.values.get("name", ""))) for row in rows if row.values for email in row.emails}
 
 
 def _build_name_key(name: str) -> str:

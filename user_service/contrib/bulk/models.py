@@ -1,7 +1,7 @@
 """The rows of import and export files, and the results of an import."""
 
 from collections import Counter
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
 from typing import Any, NamedTuple
 
@@ -35,10 +35,11 @@ Hours = tuple[Shift, ...]
 
 @dataclass(frozen=True, slots=True)
 class ColumnSelection:
-    """The headers of a CSV table: those that are `used`, by field, and those that are `ignored`."""
+    """The headers of a CSV table: those that are `used`, by field, and those that are `ignored`, with any `advice`."""
 
     used: dict[str, list[str]]
     ignored: list[str]
+    advice: str
 
 
 @dataclass(slots=True)
@@ -91,22 +92,25 @@ class ImportFile:
     """A file that is being imported. `rows` reads it lazily.
 
     JSON `is_exact`: it names each field and each user's email, so nothing is detected, and a later row may update the
-    user of an earlier one. A workbook has the name of its `sheet`.
+    user of an earlier one. `notices` say how it is read.
     """
 
     rows: Iterator[ImportRow]
     is_exact: bool = False
-    sheet: str = ""
+    notices: Sequence[str] = ()
 
 
 @dataclass(frozen=True, slots=True)
 class ColumnChoices:
-    """The columns that the user has chosen, each by its header or its number. What is empty is detected."""
+    """The options for a table. Each column is chosen by its header or its number. What is empty is detected."""
 
     email: str = ""
     names: tuple[str, ...] = ()
     timezone: str = ""
-    availability: str = ""
+    availability: tuple[str, ...] = ()
+    fill_down: bool = False
+    sheet: str = ""
+    is_24_hour: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -120,21 +124,19 @@ class Change:
 
 @dataclass(slots=True)
 class ImportResult:
-    """The result of importing a batch of rows.
+    """The result of an import, to which each batch of rows adds.
 
     Attributes:
-        outcomes: "created", "updated" or "unchanged", by email.
-        too_many_calendars: The rows that were not imported because they exceed a user's limit of calendars.
+        counts: The number of users who are "created", "updated" or "unchanged", and of "bad" rows.
         changed_fields: For each field, the number of existing users in which it changed.
-        renames: The existing users whose name changed.
+        renames: The first of the existing users whose name changed.
         week_changes: The first of the existing users whose week changed.
         created_in_utc: The number of new users with hours whose time zone is UTC only for lack of another.
-        has_unknown_sharing_emails: Whether a sharing list has an email that had no user before this batch.
+        has_unknown_sharing_emails: Whether a sharing list has an email that had no user before its batch.
         removed_overrides: The number of stored overrides that were removed because a row's `overrides` omits them.
     """
 
-    outcomes: dict[str, str] = field(default_factory=dict)
-    too_many_calendars: list[ImportRow] = field(default_factory=list)
+    counts: Counter[str] = field(default_factory=Counter)
     changed_fields: Counter[str] = field(default_factory=Counter)
     renames: list[Change] = field(default_factory=list)
     week_changes: list[Change] = field(default_factory=list)

@@ -12,7 +12,7 @@ from user_service.contrib.calendars import services as calendar_services
 from user_service.contrib.calendars import store as calendar_store
 from user_service.contrib.calendars.models import RESERVATIONS_CALENDAR, Calendar, CalendarKind, PushedCalendar
 from user_service.exceptions import UnknownUser
-from user_service.models import User, apply_changes, generate_user_id
+from user_service.models import User, apply_changes, decode_user, generate_user_id
 from user_service.services.sharing import build_sharing, hide_deleted_users
 from user_service.store import users
 
@@ -57,98 +57,90 @@ def iter_batches(rows: Iterable[ImportRow]) -> Iterator[list[ImportRow]]:
 
 
 def find_new_users_without_timezone(rows: Sequence[ImportRow]) -> set[str]:
-    """Return the emails of rows that would create a user with hours, although their time zone cell is empty."""
+    """Return the emails of rows that would give hours to a new user, although their time zone cell is empty."""
     emails = [row.email for row in rows if row.needs_timezone and row.has_hours_without_timezone]
-    records = users.get_records(emails) if emails else []
-    return {email for email, record in zip(emails, records, strict=True) if record is None}
+    pairs = zip(emails, users.get_records(emails) if emails else [], strict=True)
+    return {email for email, record in pairs if record is None or _counts_as_new(decode_user(email, record))}
+
+
+def _counts_as_new(user: User) -> bool:
+    """An earlier run may have created the user without hours, and in UTC only for lack of a time zone."""
+    return user.timezone == DEFAULT_TIMEZONE and not user.has_week and not user.overrides
 
 
 def import_batch(
-    rows: Sequence[ImportRow], *, now: datetime, timezone: str = "", dry_run_state: DryRunState | None = None
-) -> ImportResult:
-    """Create or update the user of each row. The rows must be valid and have distinct emails.
+    rows: Sequence[ImportRow], result: ImportResult, *, now: datetime, timezone: str, dry_run_state: DryRunState | None
+) -> list[ImportRow]:
+    """Create or update the user of each row, and add to `result`. The rows must be valid and have distinct emails.
 
-    Each user is written atomically, followed by each of their calendars that has changed. A row that exceeds the limit
-    of calendars writes nothing. With `dry_run_state`, the changes are recorded there instead of in Redis.
+    Each user is written atomically, followed by each of their calendars that has changed. Rows that exceed the limit
+    of calendars write nothing, and are returned. With `dry_run_state`, changes are recorded there instead of in Redis.
     `timezone` is for new users whose row has none.
     """
-    result = ImportResult()
     old_calendars = _get_calendars([row.email for row in rows if row.calendars], dry_run_state)
     upserts: dict[str, _UserUpsert] = {}
     for row in rows:
         existing = old_calendars.get(row.email, {})
-        if row.calendars and calendar_store.exceeds_calendar_limit({*existing, *row.calendars}, existing):
-            result.too_many_calendars.append(row)
-        else:
+        if not (row.calendars and calendar_store.exceeds_calendar_limit({*existing, *row.calendars}, existing)):
             upserts[row.email] = _UserUpsert(row, now, timezone or DEFAULT_TIMEZONE)
 
-    if dry_run_state:
-        result.outcomes.update(users.preview_upsert(upserts, dry_run_state.users))
-    else:
-        result.outcomes.update(users.upsert_many(upserts))
-
+    outcomes = users.preview_upsert(upserts, dry_run_state.users) if dry_run_state else users.upsert_many(upserts)
     for email, upsert in upserts.items():
         result.changed_fields.update(upsert.changed_fields)
-        if "name" in upsert.changed_fields:
+        if "name" in upsert.changed_fields and len(result.renames) < CHANGES_SHOWN:
             result.renames.append(Change(email, upsert.old_name, upsert.fields["name"]))
         if "week" in upsert.changed_fields and len(result.week_changes) < CHANGES_SHOWN:
             result.week_changes.append(Change(email, *map(format_bitmask, (upsert.old_week, upsert.fields["week"]))))
-        if not timezone and result.outcomes[email] == "created":
+        if not timezone and upsert.is_new:
             result.created_in_utc += upsert.row.has_hours_without_timezone
         if sharing := upsert.fields.get("sharing"):
             result.has_unknown_sharing_emails |= len(sharing.user_ids) < len(sharing.emails)
         result.removed_overrides += upsert.removed_overrides
-        calendars_changed = _import_calendars(upsert.row, old_calendars.get(email, {}), dry_run_state)
-        if calendars_changed and result.outcomes[email] != "created":
-            result.outcomes[email] = "updated"
+        if _import_calendars(upsert.row, old_calendars.get(email, {}), dry_run_state) and outcomes[email] != "created":
+            outcomes[email] = "updated"
             result.changed_fields["calendars"] += 1
-    return result
+    result.counts.update(outcomes.values())
+    return [row for row in rows if row.email not in upserts]
 
 
 class _UserUpsert:
     """A callback for `users.upsert_many` that applies a row, and records which fields of an existing user change."""
 
     def __init__(self, row: ImportRow, now: datetime, default_timezone: str) -> None:
-        self.row = row
-        self.now = now
-        self.default_timezone = default_timezone
+        self.row, self.now, self.default_timezone = row, now, default_timezone
         self.changed_fields: list[str] = []
-        self.old_name = ""
-        self.old_week = 0
-        self.removed_overrides = 0
+        self.old_name, self.old_week = "", 0
+        self.is_new, self.removed_overrides = False, 0
         self.fields: dict[str, Any] = {name: value for name, value in row.values.items() if name != "calendars"}
         if sharing := self.fields.get("sharing"):
             self.fields["sharing"] = build_sharing(sharing["rule"], sharing["people"])
 
     def __call__(self, old_user: User | None) -> User:
+        self.is_new = old_user is None or _counts_as_new(old_user)
         if old_user is None:
             # After a concurrent change, this is called again. Discard what an earlier call has recorded.
             self.changed_fields, self.removed_overrides = [], 0
             return self._build_new_user()
         self.old_name, self.old_week = old_user.name, old_user.week
-        new_user = apply_changes(old_user, self.now, **self.fields)
-        changed = [name for name in self.fields if getattr(old_user, name) != getattr(new_user, name)]
+        fields = {"timezone": self.default_timezone, **self.fields} if self.is_new else self.fields
+        new_user = apply_changes(old_user, self.now, **fields)
+        changed = [name for name in fields if getattr(old_user, name) != getattr(new_user, name)]
         self.changed_fields = [name for name in changed if name not in _TIMESTAMPS]
         self.removed_overrides = len(old_user.overrides.keys() - new_user.overrides.keys())
         return new_user
 
     def _build_new_user(self) -> User:
-        fields = dict(self.fields)
-        fields.setdefault("name", self.row.email.partition("@")[0])
-        fields.setdefault("timezone", self.default_timezone)
-        fields.setdefault("created_at", self.now)
+        defaults = {"name": self.row.email.partition("@")[0], "timezone": self.default_timezone, "created_at": self.now}
+        fields = defaults | self.fields
         fields.setdefault("updated_at", fields["created_at"])
         return User(id=generate_user_id(), has_week="week" in fields, **fields)
 
 
 def _get_calendars(emails: Sequence[str], dry_run_state: DryRunState | None) -> dict[str, CalendarsByName]:
     """Return the current calendars of those users who exist, by email."""
-    user_calendars = calendar_store.iter_user_calendars(emails)
-    calendars = {user.email: _get_contents(stored) for _, user, stored in user_calendars}
+    calendars = {user.email: _get_contents(stored) for _, user, stored in calendar_store.iter_user_calendars(emails)}
     if dry_run_state:
-        calendars.update(
-            {email: dry_run_state.calendars[email] for email in emails if email in dry_run_state.calendars}
-        )
+        calendars |= {email: dry_run_state.calendars[email] for email in emails if email in dry_run_state.calendars}
     return calendars
 
 
@@ -164,11 +156,9 @@ def _get_contents(calendars: Mapping[str, Calendar]) -> CalendarsByName:
 def _import_calendars(row: ImportRow, old_calendars: CalendarsByName, dry_run_state: DryRunState | None) -> bool:
     """Save the calendars of a row that differ from the current ones. Return whether there were any."""
     changed = {name: calendar for name, calendar in row.calendars.items() if old_calendars.get(name) != calendar}
-    if not changed:
-        return False
-    if dry_run_state:
+    if changed and dry_run_state:
         dry_run_state.calendars[row.email] = {**old_calendars, **changed}
     else:
         for name, calendar in changed.items():
             calendar_services.save_busy_times(row.email, name, calendar.busy, calendar.tentative, allow_empty=True)
-    return True
+    return bool(changed)

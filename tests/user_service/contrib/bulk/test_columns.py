@@ -304,22 +304,6 @@ def test_guest_without_an_email_does_not_get_the_hosts():
 
 
 @pytest.mark.parametrize(
-    ("header", "is_imported"),
-    [("Participant time zone", True), ("Time zone (user)", True), ("Host time zone", False), ("Pal's timezone", False)],
-)
-def test_time_zone_is_imported_unless_it_is_someone_elses(header, is_imported):
-    [ann] = read_users(fill(f"Name,Email,{header}", "{name},{email},Asia/Tokyo", [ANN]))
-
-    assert ("timezone" in ann) == is_imported
-
-
-def test_summary_table_about_the_host_is_skipped():
-    summary = "Topic,User Name,User Email\nChoir,Hal,hal@example.org\n\n"
-
-    assert read_users(summary + fill("Name,User Email", "{name},{email}")) == [ANN, BOB]
-
-
-@pytest.mark.parametrize(
     "choices",
     [
         {"email": "guest EMAIL", "names": ("Guest name",)},

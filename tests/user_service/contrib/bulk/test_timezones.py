@@ -4,7 +4,7 @@ import json
 
 import pytest
 
-from tests.support.imports import IDA, get_week, import_lines
+from tests.support.imports import IDA, get_offered_options, get_week, import_lines
 
 UTC_NOTICE = "New users with hours who are in UTC, because the file gives no time zone: 1."
 
@@ -13,23 +13,26 @@ def get_timezone(client, email=IDA):
     return client.get(f"/users/{email}").json().get("timezone")
 
 
-@pytest.mark.parametrize(
-    "header", ["TZ", "Zone", "Location", "Local time zone", "TimeZoneSidKey", "What time zone are you in?", "时区"]
-)
+@pytest.mark.parametrize("header", ["TZ", "Your time zone", "TIMEZONE", "TimeZoneSidKey", "Zeitzone", "Zona horaria"])
 @pytest.mark.parametrize("cell", ["Asia/Tokyo", "Tokyo Standard Time"])
-def test_column_of_time_zones_is_found_by_what_it_holds(client, header, cell):
+def test_column_of_time_zones_is_found_by_a_listed_header(client, header, cell):
     err = import_lines(f"Name,Email,{header},Weekly availability", f"IDA,{cell},Mon 9-12")
 
     assert (get_timezone(client), get_week(client)) == ("Asia/Tokyo", "mon 09:00-12:00")
     assert "UTC" not in err
 
 
-@pytest.mark.parametrize(
-    ("header", "cell"),
-    [("Manager TZ", "Asia/Tokyo"), ("Country", "Japan"), ("Region", "Asia/Pacific"), ("State", "CT")],
-)
+@pytest.mark.parametrize("header", ["Webinar time zone", "Location", "Time zone (event)"])
+def test_column_of_time_zones_under_another_header_moves_nobody(client, ann, header):
+    err = import_lines(f"Name,Email,Webinar,{header}", "Ann,ann@example.org,Intro,America/New_York")
+
+    assert get_timezone(client, "ann@example.org") == "Europe/Berlin"
+    assert get_offered_options(err) == ["--timezone-column", header]
+
+
+@pytest.mark.parametrize(("header", "cell"), [("Country", "Japan"), ("Region", "Asia/Pacific"), ("State", "CT")])
 def test_other_column_is_left_out_and_utc_is_reported(client, header, cell):
-    err = import_lines(f"Name,Email,{header},Hours", f"IDA,{cell},Mon 9-12")
+    err = import_lines(f"Name,Email,{header},Availability", f"IDA,{cell},Mon 9-12")
 
     assert get_timezone(client) == "UTC"
     assert f"Columns left out: {header}." in err
@@ -37,10 +40,16 @@ def test_other_column_is_left_out_and_utc_is_reported(client, header, cell):
 
 
 @pytest.mark.parametrize(
-    ("header", "cells"), [("Home,Office", "Europe/Berlin,Asia/Tokyo"), ("Room,Company time zone", "1,Asia/Tokyo")]
+    ("header", "cells"),
+    [
+        ("Room,Zone", "1,Tokyo"),
+        ("TZ,Time zone", "UTC,Asia/Tokyo"),
+        ("Home,Office", "Europe/Berlin,Asia/Tokyo"),
+        ("Room,Company time zone", "1,Asia/Tokyo"),
+    ],
 )
 def test_doubt_about_the_column_stops_the_import_until_an_option_settles_it(client, header, cells):
-    lines = f"Name,Email,{header},Hours", f"IDA,{cells},Mon 9-12"
+    lines = f"Name,Email,{header},Availability", f"IDA,{cells},Mon 9-12"
 
     assert "--timezone-column none" in import_lines(*lines, code=1)
     assert get_timezone(client) is None
@@ -52,17 +61,25 @@ def test_doubt_about_the_column_stops_the_import_until_an_option_settles_it(clie
 
 @pytest.mark.parametrize(
     ("cell", "name"),
-    [("europe/berlin", "Europe/Berlin"), ("utc", "UTC"), ("America/New York", "America/New_York")],
+    [
+        ("europe/berlin", "Europe/Berlin"),
+        ("utc", "UTC"),
+        ("America/New York", "America/New_York"),
+        ("Lisbon", "Europe/Lisbon"),
+        ("São Paulo", "America/Sao_Paulo"),
+    ],
 )
-def test_case_and_spaces_of_a_name_do_not_matter(client, cell, name):
+def test_time_zone_is_a_name_in_any_case_or_its_city(client, cell, name):
     import_lines("Name,Email,Time zone", f"IDA,{cell}")
 
     assert get_timezone(client) == name
 
 
-@pytest.mark.parametrize("cell", ["Mountain Time - Tucson", "PST", "PT", "Eastern", "est", "UTC+1"])
+@pytest.mark.parametrize(
+    "cell", ["Mountain Time - Tucson", "PST", "PT", "Eastern", "est", "UTC+1", "San Juan", "Córdoba", "Jersey City"]
+)
 def test_unclear_time_zone_is_a_bad_row(client, cell):
-    assert "line 2: timezone: " in import_lines("Name,Email,Zone", f"IDA,{cell}", code=1)
+    assert "line 2: timezone: " in import_lines("Name,Email,Time zone", f"IDA,{cell}", code=1)
     assert get_timezone(client) is None
 
 
@@ -93,6 +110,16 @@ def test_option_gives_a_time_zone_only_to_new_users_without_one(client, ann, lin
 
     zones = [get_timezone(client, f"{name}@example.org") for name in ("ida", "ann", "bob")]
     assert zones == ["Asia/Tokyo", "Europe/Berlin", "UTC"]
+
+
+def test_user_in_utc_who_never_had_hours_counts_as_new(client):
+    import_lines("Name,Email,Hours", "IDA,", "Bob,bob@example.org,Mon 9-12")
+    lines = "Name,Email,Time zone,Hours", "IDA,,Tue 9-12", "Bob,bob@example.org,,Tue 9-12"
+
+    assert "line 2: timezone: A new user with hours needs a time zone." in import_lines(*lines, code=1)
+    import_lines(*lines, options=["--timezone", "Asia/Tokyo"])
+
+    assert (get_timezone(client), get_timezone(client, "bob@example.org")) == ("Asia/Tokyo", "UTC")
 
 
 def test_invalid_option_imports_nobody(client):

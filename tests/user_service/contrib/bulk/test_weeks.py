@@ -5,28 +5,12 @@ import json
 import pytest
 
 from tests.support.commands import call
-from tests.support.imports import IDA, get_week, import_lines
+from tests.support.imports import IDA, get_week, import_lines, import_table
 from user_service.contrib.bulk.services import BATCH_SIZE
 
 MORNING = "mon 09:00-12:00"
 SPLIT_DAY = "mon 09:00-12:00; mon 14:00-17:00"
 TWO_MORNINGS = "mon 09:00-12:00; tue 09:00-12:00"
-
-
-def import_table(table, **kwargs):
-    """Import the columns after the name and the email, with rows separated by " / "."""
-    header, *rows = table.split(" / ")
-    return import_lines(f"Name,Email,{header}", *(f"IDA,{row}" for row in rows), **kwargs)
-
-
-@pytest.mark.parametrize(
-    "header",
-    ["Weekly availability", "When are you available?", "Working hours", "Business hours", "Schedule", "Arbeitszeiten"],
-)
-def test_column_of_hours_is_found_by_a_word_in_its_header(client, header):
-    import_table(f"{header} / Mon 9-12")
-
-    assert get_week(client) == MORNING
 
 
 @pytest.mark.parametrize(
@@ -37,28 +21,19 @@ def test_column_of_hours_is_found_by_a_word_in_its_header(client, header):
         ('Mon,Tue / "9-12\n14-17",', SPLIT_DAY),
         ("Mon-Tue,Weekend / 9-12,closed", TWO_MORNINGS),
         ("Montag,Dienstag / 9-12 Uhr,9-12 Uhr", TWO_MORNINGS),
-        ("Availability [Monday],Tuesday hours / 9-12,9-12", TWO_MORNINGS),
         ("Mon start,Mon end,Tue start,Tue end / 9:00,12:00,,", MORNING),
-        ("Mon morning,Mon afternoon / 9-12,14-17", SPLIT_DAY),
+        ("Mon end,Mon start / 12:00,9:00", MORNING),
+        ("Mon,Tue,Wed / 9-12,9-12,", TWO_MORNINGS),
         ("Mon,Tue / 9-12, / 14-17,", SPLIT_DAY),
-        ("Mon,Tue / off,-", ""),
         ("Mo,Di,Mi,Do,Fr / 9-12,9-12,,,", TWO_MORNINGS),
         ("M,T,W,T,F,S,S / 9-12,9-12,,,,,", TWO_MORNINGS),
-        ("When do you usually work? / Mon 9-12", MORNING),
+        ("S,M,T,W,T,F,S / ,9-12,9-12,,,,", TWO_MORNINGS),
+        ("Day,Time in,Time out / Mon,9:00,12:00", MORNING),
         ("Day,From,To / Monday,9:00,12:00 / Mon,2 PM,5 PM", SPLIT_DAY),
         ("Day,From,To / Monday,9,12 / Tuesday,OFF, / Wednesday,,", MORNING),
         ('Working days,Start,End / "Mon, Tue",09:00:00,12:00:00', TWO_MORNINGS),
-        ("Weekday,Start time,End time,Hours,Start date / Mon,9:00,12:00,3,2030-01-07", MORNING),
-        ("Day,Start 1,End 1,Start 2,End 2 / Mon,9:00,12:00,14:00,17:00", SPLIT_DAY),
-        ("Tag,Von,Bis / Montag,9:00,12:00 / Dienstag,9:00,12:00", TWO_MORNINGS),
-        ("Days,Hours / Mon-Tue,9-12", TWO_MORNINGS),
-        ("Day,From,To,Available,Remote / Mon,9,12,yes,no / Tue,,,no,no / Wed,OFF,,no,", MORNING),
-        ("Day,From,To,Shift,Break,Lunch / Mon,9,12,Lunch,1,yes", MORNING),
         ("Hours / Mon 9-12 /  / Monday 09:00-12:00 / Tue 9-12 / Wed off", TWO_MORNINGS),
-        ("Hours,Created at / Mon 9-12,2030-01-07 09:00 / Tue 9-12,2030-01-07 09:00", TWO_MORNINGS),
-        ("Timestamp,Hours / 1/7/2030 9:00:00,Tue 9-12 / 1/7/2030 9:05:00,Mon 9-12 / 1/7/2030 9:06:00,", MORNING),
-        ("Timestamp,Days,From,To / 1,Mon-Fri,9,17 / 2,Mon-Tue,9,12", TWO_MORNINGS),
-        ("Timestamp,Day,From,To / 1,Mon,9,12 / 2,Tue,9,12", TWO_MORNINGS),
+        ("Timestamp,Availability / 1/7/2030 9:00:00,Tue 9-12 / 1/7/2030 9:05:00,Mon 9-12 / 1/7/2030 9:06:00,", MORNING),
     ],
 )
 def test_usual_layouts_are_read(client, table, expected):
@@ -69,71 +44,6 @@ def test_usual_layouts_are_read(client, table, expected):
 
 
 @pytest.mark.parametrize(
-    ("table", "cause"),
-    [
-        ("Unavailable / Mon 9-12", "'Unavailable' holds hours"),
-        ("Not available on / Mon 9-12", "'Not available on' holds hours"),
-        ("Notes / Mon 9-12", "'Notes' holds hours"),
-        ("Manager's hours / Mon 9-12", "holds hours"),
-        ("Availability,Unavailable / Mon 9-12,Tue 9-12", "'Unavailable' holds hours"),
-        ("Availability,Schedule / Mon 9-12,Tue 9-12", "Several columns"),
-        ("Hours,Mon,Tue / Mon 9-12,9-12,9-12", "Several columns"),
-        ("Mo,Di,Mi / 9-12,9-12,9-12", "'Di' holds hours"),
-        ("Hours (PST) / Mon 9-12", "names a time zone"),
-        ("Mon,,Tue,,Notes / AM,PM,AM,PM / 9-12,14-17,9-12,14-17", "Column 4, after 'Mon', has times but no header"),
-        ("Mon,,Tue,,Notes / Start,End,Start,End / 9:00,17:00,,", "such as Mon start and Mon end"),
-        ("Day,Hours,,Notes / Mon,9-12,14-17", "Column 5, after 'Hours', has times but no header"),
-        ("Mon UTC,Tue UTC / 9-12,9-12", "'Mon UTC' holds hours"),
-        ("Pon,Wt / 9-12,9-12", "'Pon' holds hours"),
-        ("Day,From,To,Lunch / Mon,9,17,12-13", "'Lunch' holds hours"),
-        ("Date,Day,From,To / 2030-01-07,Mon,9,17", "has dates"),
-        ("Day,From,To / 2030-01-07,9,17", "A date is no weekday"),
-        ("Remote days,Hours / Mon,9-17", "It is unclear whether 'Remote days' and 'Hours'"),
-        ("Start,End / 9:00,17:00", "no column has their days"),
-        ("Days off,Start,End / Sun,9:00,17:00", "no column has their days"),
-        ("Working hours / 9-17", "no column has their days"),
-    ],
-)
-def test_doubt_about_the_hours_stops_the_import(client, table, cause):
-    err = import_table(table, code=1)
-
-    assert cause in err
-    assert "--availability-column none" in err
-    assert get_week(client) is None
-    import_table(table, options=["--availability-column", "none"])
-    assert get_week(client) == ""
-
-
-@pytest.mark.parametrize(
-    ("table", "column", "expected"),
-    [
-        ("Notes / Mon 9-12", "Notes", MORNING),
-        ("Availability,Schedule / Tue 9-12,Mon 9-12", "Schedule", MORNING),
-        ("Mon,Tue,Lunch / 9-12,9-12,12-13", "Mon", TWO_MORNINGS),
-        ("Date,Day,From,To / 2030-01-07,Mon,9,12", "Day", MORNING),
-        ("Monday (GMT+1) / 9-12", "'Monday (GMT+1)'", MORNING),
-        ("Days,Slot / Mon,9-12", "Slot", MORNING),
-        ("Duty,Start,End / Mon,9:00,12:00", "Start", MORNING),
-        ("Days,Usual start,Usual finish / Monday;Tuesday,9:00:00 AM,12:00:00 PM", "'Usual start'", TWO_MORNINGS),
-        ("Days,Early start,Early end,Late start,Late end / Mon,9:00,12:00,14:00,17:00", "'Early start'", SPLIT_DAY),
-    ],
-)
-def test_offered_option_chooses_the_layout_of_its_column(client, table, column, expected):
-    assert f"--availability-column {column} " in import_table(table, code=1)
-
-    import_table(table, options=["--availability-column", column.strip("'")])
-
-    assert get_week(client) == expected
-
-
-@pytest.mark.parametrize(
-    "table", ["Hours / 20", "Hours / 20-30", "Schedule / Full-time", "Monday,Tuesday / 8,yes", "From,To / 2020,2024"]
-)
-def test_column_without_times_is_left_out(table):
-    assert "Columns left out: " in import_table(table)
-
-
-@pytest.mark.parametrize(
     ("table", "message"),
     [
         ("Availability / Mon 1-5", "could be before or after noon"),
@@ -141,37 +51,23 @@ def test_column_without_times_is_left_out(table):
         ("Schedule / Di 9-12", "'Di' is no day"),
         ("Schedule / Mon 0900-1700", "Cannot read"),
         ("Mon,Tue / 9-12,maybe", "For a day off, write off"),
-        ("Mon,Tue / 12-Sep,12-Sep", "Cannot read 'Mon 12-Sep'"),
+        ("Mon,Tue / 12-Sep,9-12", "Cannot read 'Mon 12-Sep'"),
+        ("Availability / #N/A", "'Availability' has the error #N/A"),
         ("Mon,Tue,Wed / 9-12, 14-17,9-12,", "Put quotes"),
         ("Day,From,To / Mon,9,12 / 2030-01-08,9,12", "'2030-01-08' is a date"),
         ("Day,From,To / Mon,9,12 / Tue,9,", "needs a start and an end"),
         ("Day,From,To / Mon,9,12 / ,14,17", "has no day"),
-        ("Day,From,To,Available (Y/N) / Mon,9,17,Y / Tue,9,17,N", "'Available (Y/N)' has 'N'"),
-        ("Tag,Von,Bis,Verfügbar? / Montag,9,17,ja / Dienstag,9,17,nein", "'Verfügbar?' has 'nein'"),
-        ("Day,From,To,Is busy / Mon,9,17,FALSE / Tue,9,17,TRUE", "'Is busy' has 'TRUE'"),
-        ("Day,From,To,Status / Mon,9,17,Available / Tue,9,17,Not available", "'Status' has 'Not available'"),
-        ("Type,Mon,Tue / Work,9-12, / Unavailable,,9-12", "'Type' has 'Unavailable'"),
-        ("Type,Hours / Work,Mon 9-12 / Lunch,Mon 12-13", "'Type' has 'Lunch'"),
         ("Day,From,To / Mon,9,12 / Mon,10,14", "contradicts"),
         ("Day,From,To / Mon-Fri,9,17 / Fri,9,13", "contradicts"),
         ("Day,From,To / Mon,9,12 / Mon,off,", "contradicts"),
         ("Hours / Mon 9-12; Tue off / Tue 9-12", "contradicts"),
         ("TZ,Hours / Asia/Tokyo,Mon 9-12 / Europe/Berlin,Tue 9-12", "contradicts"),
-        ("Timestamp,Hours / 1,Mon 9-12 / 2,Mon 1-5", "could be before or after noon"),
+        ("Timestamp,Availability / 1,Mon 9-12 / 2,Mon 1-5", "could be before or after noon"),
     ],
 )
 def test_person_with_a_bad_row_gets_no_part_of_a_week(client, table, message):
     assert message in import_table(table, code=1)
     assert get_week(client) is None
-
-
-def test_hours_that_are_not_free_are_found_below_the_sample_and_with_an_option(client):
-    rows = [f"Bo,bo{number}@example.org,Mon,9,12," for number in range(120)]
-    lines = "Name,Email,Day,From,To,Status", *rows, "IDA,Tue,9,12,Busy"
-
-    err = import_lines(*lines, options=["--availability-column", "Day"], code=1)
-
-    assert ("'Status' has 'Busy'" in err, get_week(client)) == (True, None)
 
 
 @pytest.mark.parametrize("person", [",", "Ida Holm,", "Ida Holm,ida@"])
@@ -185,28 +81,52 @@ def test_shift_without_an_email_keeps_back_only_the_person_above_it(client, pers
 
 
 def test_first_column_of_time_stamps_marks_a_form_in_any_language(client):
-    import_lines("Aikaleima,Name,Email,Hours", "7.1.2030 9:00:00,IDA,Tue 1-5", code=1)
-    import_lines("Aikaleima,Name,Email,Hours", "7.1.2030 9:00:00,IDA,Tue 9-12", "7.1.2030 9:05:00,IDA,Mon 9-12")
+    import_lines("Aikaleima,Name,Email,Intervals", "7.1.2030 9:00:00,IDA,Tue 1-5", code=1)
+    import_lines("Aikaleima,Name,Email,Intervals", "7.1.2030 9:00:00,IDA,Tue 9-12", "7.1.2030 9:05:00,IDA,Mon 9-12")
 
     assert get_week(client) == MORNING
 
 
 @pytest.mark.parametrize(("header", "second_time"), [("Last updated", "9:05"), ("Exported", "9:00")])
 def test_other_times_in_the_first_column_mark_no_form(client, header, second_time):
-    import_lines(f"{header},Name,Email,Hours", "1/7/2030 9:00,IDA,Mon 9-12", f"1/7/2030 {second_time},IDA,Tue 9-12")
+    rows = "1/7/2030 9:00,IDA,Mon 9-12", f"1/7/2030 {second_time},IDA,Tue 9-12"
+
+    import_lines(f"{header},Name,Email,Hours", *rows, options=["--availability-column", "Hours"])
 
     assert get_week(client) == TWO_MORNINGS
 
 
-def test_chosen_day_does_not_lose_its_column_without_a_header(client):
-    table = "Mon,,Notes / AM,PM / 9-12,14-17"
+def test_row_of_counts_costs_nobody(client):
+    err = import_lines("Name,Email,Mon,Tue start,Tue end", "IDA,9-12,9:00,12:00", ",,1,1,1")
 
-    assert "has times but no header" in import_table(table, options=["--availability-column", "Mon"], code=1)
+    assert "line 3: warning: '1' is skipped" in err
+    assert get_week(client) == TWO_MORNINGS
+
+
+def test_row_without_a_name_and_an_email_is_skipped_in_a_list_without_hours():
+    assert "line 3: warning: " in import_lines("Name,Email,Team,Size", "IDA,Sales,1", ",,Total,1")
+
+
+@pytest.mark.parametrize(
+    "lines",
+    [
+        ("Name,Email,Day,From,To", "IDA,Mon,9,12", ",,Tue,9,12", ",,Wed,off,"),
+        ("Name,Email,Availability", "IDA,Mon 9-12", "", ",,Tue 9-12"),
+    ],
+)
+def test_hours_without_a_person_are_bad_unless_they_are_filled_down(client, lines):
+    assert "pass --fill-down" in import_lines(*lines, code=1)
     assert get_week(client) is None
 
+    import_lines(*lines, options=["--fill-down"])
+    assert get_week(client) == TWO_MORNINGS
 
-def test_no_option_is_offered_that_would_drop_a_day():
-    assert "--availability-column Mo" not in import_table("Mo,Di,Fr / 9-12,9-12,9-12", code=1)
+
+def test_hours_are_not_filled_down_past_a_heading(client):
+    lines = "Name,Email,Day,From,To", "IDA,Mon,9,12", "", "Open shifts", ",,Tue,9,12"
+
+    assert "line 5: email: " in import_lines(*lines, options=["--fill-down"], code=1)
+    assert get_week(client) in (None, MORNING)
 
 
 def test_rows_add_up_across_batches_and_a_new_file_replaces_the_week(client):
@@ -271,12 +191,12 @@ def test_week_that_is_cut_at_the_separator_is_not_imported(client, separator, re
 
 def test_hours_after_the_week_are_accepted_if_its_column_is_chosen_and_the_row_fits(client):
     rows = "IDA,Mon 9-12,12-13", "Bo,bo@example.org,Mon 9-12, 13-17,", "Cy,cy@example.org,Mon 9-12,"
-    lines = "Name,Email,Hours,Lunch", *rows
+    lines = "Name,Email,Availability,Lunch", *rows
 
     assert "line 2: '12-13' follows the week" in import_lines(*lines, code=1)
     assert (get_week(client), get_week(client, "cy@example.org")) == (None, MORNING)
 
-    assert "line 3: '13-17' follows" in import_lines(*lines, options=["--availability-column", "Hours"], code=1)
+    assert "line 3: '13-17' follows" in import_lines(*lines, options=["--availability-column", "3"], code=1)
     assert (get_week(client), get_week(client, "bo@example.org")) == (MORNING, None)
 
 
@@ -286,7 +206,7 @@ def test_hours_after_the_week_are_accepted_if_its_column_is_chosen_and_the_row_f
     [
         *("+49 30 1234-56", "+46 8 10-12", "555-0123", "1234-56"),
         *("2030-01-08", "08.01.2030", "1/8/2030 9:00 AM", "2030-01-08T10:00:00-05:00", "10:00"),
-        *("Tuesday", "Sun", "Room 10-12", "Prefers Mon 9-12", "none", "de", ""),
+        *("Tuesday", "Sun", "Room 10-12", "none", "de", ""),
     ],
 )
 def test_other_cell_after_the_week_is_no_error(client, cell, end):

@@ -7,7 +7,7 @@ from functools import cached_property
 from itertools import pairwise
 
 from user_service.contrib.bulk.readers.headers import NAME_KINDS, Role, normalize_header, normalize_words, parse_header
-from user_service.contrib.bulk.readers.values import is_email_list, is_identifier, is_usual, resembles
+from user_service.contrib.bulk.readers.values import FORMULA_ERROR, is_email_list, is_identifier, is_usual, resembles
 
 MOST = 0.5  # a resemblance above this share of the rows is evidence
 _ORDINAL = re.compile(r"(?:first|last)[ _](?!.*name)\w", re.IGNORECASE)  # "Last status"
@@ -33,6 +33,7 @@ class Column:
         is_enough = any if parse_header(text).kind in ("email", "login") else is_usual
         self.holds_emails = is_enough(map(is_email_list, self.values))
         self.header = parse_header(text, holds_emails=self.holds_emails)
+        self.has_errors = any(map(FORMULA_ERROR.fullmatch, self.values))
         self.words = normalize_words(text)
         self.is_vague = normalize_header(text) in _VAGUE_HEADERS
         texts = [value for value in self.values if any(map(str.isalpha, value)) and not value[0].isdigit()]
@@ -106,6 +107,10 @@ class Name:
 
 def _contains(name: str, part: str) -> bool:
     return set(part.casefold().split()) < set(name.casefold().replace(",", " ").split())
+
+
+def find_by_header(columns: list[Column], text: str) -> list[Column]:
+    return [column for column in columns if column.words.replace(" ", "") == normalize_header(text)]
 
 
 def find_names(columns: list[Column]) -> list[Name]:

@@ -14,15 +14,16 @@ from common.api.emails import is_valid_email, parse_email
 from user_service.contrib.bulk.exceptions import FileFormatError
 from user_service.contrib.bulk.hours import WEEK_EXAMPLE, from_bitmask, parse_hours
 from user_service.contrib.bulk.models import ColumnChoices, ColumnSelection, Hours, ImportRow
+from user_service.contrib.bulk.readers.advice import CLOCK, FILL_DOWN, NO_COLUMN
 from user_service.contrib.bulk.readers.columns import Column
 from user_service.contrib.bulk.readers.headers import Role, is_secondary
 from user_service.contrib.bulk.readers.hour_values import find_stray_hours, has_range
-from user_service.contrib.bulk.readers.layout import NO_COLUMN, Layout, select_layout
+from user_service.contrib.bulk.readers.layout import Layout, select_layout
 from user_service.contrib.bulk.readers.rows import ParsedRow, build_error_row, skip_if_without_email, validate_row
 from user_service.contrib.bulk.readers.table import CSVRow, Table, iter_tables
 from user_service.contrib.bulk.readers.timezones import parse_timezone
-from user_service.contrib.bulk.readers.values import extract_emails, normalize_name
-from user_service.contrib.bulk.readers.week_layouts import ShiftColumns, WeekColumn, WeekLayout
+from user_service.contrib.bulk.readers.values import FORMULA_ERROR, NO_RESULT, extract_emails, normalize_name
+from user_service.contrib.bulk.readers.week_layouts import WeekLayout
 from user_service.contrib.bulk.serializers import OptionalNameImportSerializer
 
 _QUOTES_REMEDY = "Put quotes around cells that contain the separator."
@@ -42,7 +43,7 @@ def read_tables(rows: Iterator[CSVRow], choices: ColumnChoices) -> Iterator[Impo
 def _may_be_summary(table: Table, choices: ColumnChoices) -> bool:
     """Meeting reports start with a table of one row about the meeting and its host."""
     with suppress(FileFormatError):
-        layout = select_layout(table, replace(choices, timezone=NO_COLUMN, availability=NO_COLUMN))
+        layout = select_layout(table, replace(choices, timezone=NO_COLUMN, availability=(NO_COLUMN,)))
         return layout.person.emails[0].header.role in (Role.STAFF, Role.HOST)
     return True
 
@@ -59,30 +60,41 @@ def _read_later_table(table: Table, choices: ColumnChoices) -> Iterator[ImportRo
 
 
 def _read_table(table: Table, layout: Layout) -> Iterator[ImportRow]:
-    used = {"email": layout.person.emails, "name": layout.person.name.columns}
-    used |= {kind: [column] for kind, column in layout.fields.items()}
-    if layout.week:
-        used["availability"] = layout.week.columns
-    headers = {field: [column.header.text for column in columns] for field, columns in used.items()}
-    ignored = [column.header.text for column in layout.columns if column not in chain(*used.values())]
-    yield ImportRow(table.header.line, columns=ColumnSelection(headers, list(filter(None, ignored))))
+    headers = {field: [column.header.text for column in columns] for field, columns in layout.used.items()}
+    ignored = [column.header.text for column in layout.columns if column not in chain(*layout.used.values())]
+    yield ImportRow(table.header.line, columns=ColumnSelection(headers, list(filter(None, ignored)), layout.advice))
     serializer = OptionalNameImportSerializer()
     # Address books number their email columns: "E-mail 1", "E-mail 2".
     is_address_book = any(re.search(r"\d", column.header.text) for column in layout.person.emails)
     last_valid_values: dict[str, Any] = {}
+    own = [column.index for column in layout.person.emails + layout.person.name.columns]
+    above: list[str] = []
+    with_hours: set[str] = set()
     for csv_row in chain(table.first_rows, table.further_rows):
-        if csv_row.may_be_heading and csv_row.follows_empty_row:
-            yield ImportRow(csv_row.line, warnings=[f"{max(csv_row.cells)!r} is skipped as a heading."])
-            continue
         cells = csv_row.cells + [""] * (len(layout.columns) - len(csv_row.cells))
+        is_nobody = bool(csv_row.cells) and not is_address_book and not any(cells[index] for index in own)
+        is_shift = is_nobody and layout.week is not None and layout.week.may_be_shift(cells)
+        if not is_shift and (is_nobody or (csv_row.follows_empty_row and csv_row.may_be_heading)):
+            what = "a heading" if csv_row.may_be_heading else "a row without a name, an email and hours"
+            yield ImportRow(csv_row.line, warnings=[f"{max(csv_row.cells)!r} is skipped as {what}."])
+            above = [] if csv_row.follows_empty_row else above
+            continue
+        if is_shift and layout.choices.fill_down and above:
+            cells = [above[index] if index in own else cell for index, cell in enumerate(cells)]
+        elif is_shift and not layout.choices.fill_down:
+            yield ImportRow(csv_row.line, warnings=[FILL_DOWN])
+        above = cells
         emails = _extract_emails(layout, cells)
         row = validate_row(csv_row.line, serializer, partial(_parse_row, layout, table.header, csv_row, cells, emails))
-        row.is_correction = layout.has_responses
-        row.needs_timezone = "timezone" in layout.fields
+        row.is_correction, row.needs_timezone = layout.has_responses, "timezone" in layout.fields
         if "week" in row.values:
             row.hours = from_bitmask(row.values.pop("week"))
         if row.errors and layout.week and any(cells[column.index] for column in layout.week.columns):
             row.incomplete_emails = _find_owners(emails, layout.person.name.build(cells), last_valid_values)
+        if layout.repeat_error and row.hours:
+            if row.email in with_hours:
+                raise FileFormatError(f"{row.email} has several rows. {layout.repeat_error}")
+            with_hours.add(row.email)
         last_valid_values = row.values or last_valid_values
         yield skip_if_without_email(row) if is_address_book else row
 
@@ -106,32 +118,35 @@ def _extract_emails(layout: Layout, cells: list[str]) -> list[str]:
 
 def _validate_cells(layout: Layout, header: CSVRow, row: CSVRow) -> None:
     if not row.cells:
-        if isinstance(layout.week, ShiftColumns):  # the rest of the file may have more shifts of everyone above
+        if layout.week and layout.week.day_columns:  # the rest of the file may have more shifts of everyone above
             raise FileFormatError(f"Line {row.line} has unbalanced quotes, or a cell that is too long. Correct it.")
         raise ParseError("This row has unbalanced quotes, or a cell that is too long. The rest of the file is skipped.")
     surplus = row.width - header.width
     has_cells_without_header = len(row.cells) > len(header.cells)
     # With a column for each day, one unquoted separator moves all later hours to other days.
-    has_several_week_columns = layout.week is not None and len(layout.week.columns) > 1
-    if surplus > 0 and (has_cells_without_header or has_several_week_columns):
+    if surplus > 0 and (has_cells_without_header or (layout.week and len(layout.week.columns) > 1)):
         raise ParseError(f"This row has {row.width} cells, but the header has {header.width}. {_QUOTES_REMEDY}")
     if has_cells_without_header:
         remedy = f"Add one, or move {row.cells[-1]!r} into the column that it belongs to."
         if layout.week:
             remedy += " But if the week contains the separator, put quotes around it."
         raise ParseError(f"Column {len(row.cells)} has no header. {remedy}")
-    if isinstance(layout.week, WeekColumn) and (surplus > 0 or not layout.is_week_chosen):
-        week_cell, *next_cells = row.cells[layout.week.column.index :] or [""]
+    if layout.week and layout.week.is_one_cell and (surplus > 0 or not layout.choices.availability):
+        week_cell, *next_cells = row.cells[layout.week.columns[0].index :] or [""]
         if week_cell and (cell := find_stray_hours(next_cells, surplus)):
             remedy = "If it belongs to the week, write the whole week in one cell, with quotes around it."
             if surplus <= 0:
-                remedy += f" If not, pass --availability-column {layout.week.column.index + 1}."
+                remedy += f" If not, pass --availability-column {layout.week.columns[0].index + 1}."
             raise ParseError(f"{cell!r} follows the week, in another column. {remedy}")
 
 
 def _parse_row(layout: Layout, header: CSVRow, row: CSVRow, cells: list[str], emails: list[str]) -> ParsedRow:
     """Convert a row to serializer data. Raise ParseError or ValidationError."""
     _validate_cells(layout, header, row)
+    for column in chain(*layout.used.values()) if "#" in "".join(cells) else ():
+        if FORMULA_ERROR.fullmatch(cell := cells[column.index]):
+            problem = "a formula without a result" if cell == NO_RESULT else f"the error {cell}"
+            raise ParseError(f"{column.header.text!r} has {problem}. Correct or recalculate it in a spreadsheet.")
     data: dict[str, Any] = {kind: cells[column.index] for kind, column in layout.fields.items() if cells[column.index]}
     if emails:
         data["email"] = emails[0]
@@ -142,36 +157,25 @@ def _parse_row(layout: Layout, header: CSVRow, row: CSVRow, cells: list[str], em
             data["timezone"] = parse_timezone(label)
         except ValueError as exc:
             raise ValidationError({"timezone": [str(exc)]}) from None
-    hours, warnings = _parse_hours(layout.week, cells) if layout.week else ((), [])
-    if hours:
-        _validate_hours_are_free(layout, cells)
+    hours, warnings = _parse_hours(layout.week, cells, layout.choices) if layout.week else ((), [])
     if hours and "week" in data:
         raise ValidationError({"week": ["Provide either a week or intervals, not both."]}, code="one_of")
     return ParsedRow(data, emails[1:], warnings, hours)
 
 
-def _validate_hours_are_free(layout: Layout, cells: list[str]) -> None:
-    for status in layout.statuses:
-        if status.denies_hours(cells) and layout.week and has_range(layout.week.build_text(cells)):
-            header, cell = status.column.header.text, cells[status.column.index]
-            raise ParseError(
-                f"The column {header!r} has {cell!r}, but the hours of a row are stored as free time. "
-                "If they are not free, remove this row, and leave its hours out of the person's other rows. "
-                "Otherwise, remove that column."
-            )
-
-
-def _parse_hours(week: WeekLayout, cells: list[str]) -> tuple[Hours, list[str]]:
+def _parse_hours(week: WeekLayout, cells: list[str], choices: ColumnChoices) -> tuple[Hours, list[str]]:
     """Return the hours of a row, and any warning."""
     try:
         return parse_hours(week.build_text(cells)), []
     except ValueError as exc:
         message = str(exc)
-    if isinstance(week, WeekColumn):
+    if week.is_one_cell:
         message += f" Use a format such as: {WEEK_EXAMPLE}"
         # Unlike "Intervals", other headers often have remarks such as "flexible" below them, which cost no user.
-        if week.column.header.kind != "intervals" and not has_range(week.build_text(cells)):
+        if week.columns[0].header.kind != "intervals" and not has_range(week.build_text(cells)):
             return (), [f"The availability is not imported. {message}"]
     elif message.startswith("Cannot read"):
         message += " For a day off, write off."
+    elif choices.sheet and not choices.is_24_hour and week.needs_24_hour_clock(cells):
+        message += f" {CLOCK}"
     raise ValidationError({"intervals": [message]})

@@ -117,8 +117,7 @@ _EMAIL_FILLER = re.compile(
 # Qualifiers that describe an address, such as the "G" of "Gmail". A name with the same qualifier still comes first.
 _ADDRESS_WORD = re.compile("g|google|zoom|slack|account|login|current|valid|registered|for|(?:notific|invit)ations?")
 _SECONDARY = re.compile(rf"\b(?:{_PRIVATE})\b|recovery|alternat|se[ck][ou]nd|backup|\bother|additional")
-REMARK = re.compile(r"\[.*?\]|\(.*?\)")
-_POSSESSIVE = re.compile(r"(?<!what)['’]s\b", re.IGNORECASE)
+_REMARK = re.compile(r"\[.*?\]|\(.*?\)")
 _NEGATION = re.compile(r"\b(?:not?|nicht|pas)\b")
 _WORD_BOUNDARY = re.compile(r"(?<=[a-z]{2})(?=[A-Z])|(?<=\d)(?=\D)|(?<=\D)(?=\d)")
 _ENTRA_PROPERTY = re.compile(r".*\[([a-z]+[A-Z]\w+|surname)\].*")  # in every language: Nom [displayName] Obligatoire
@@ -142,18 +141,12 @@ class Header:
     role: Role
     is_bare: bool
 
-    @property
-    def names_other_person(self) -> bool:
-        """Whether it is about a host, a third party, or an unknown owner as in "Pal's time zone"."""
-        has_owner = self.role == Role.UNKNOWN and bool(_POSSESSIVE.search(self.text))
-        return has_owner or self.role in (Role.HOST, Role.THIRD_PARTY)
-
 
 @functools.lru_cache(maxsize=1024)  # the cells of each row without an email are tried as headers
 def parse_header(text: str, *, holds_emails: bool = False) -> Header:
     shortened = _ENTRA_PROPERTY.sub(r"\1", text[:_MAX_HEADER_LENGTH])
-    outside = normalize_words(REMARK.sub(" ", shortened))
-    remarks = [remark for remark in map(normalize_words, REMARK.findall(shortened)) if not _NEGATION.match(remark)]
+    outside = normalize_words(_REMARK.sub(" ", shortened))
+    remarks = [remark for remark in map(normalize_words, _REMARK.findall(shortened)) if not _NEGATION.match(remark)]
     # "(First)" and "(guest)" are labels. "(we will send the invite here)" is an instruction.
     labels = [remark for remark in remarks if len(remark.split()) <= 2 or KIND_PATTERNS["name"].fullmatch(remark)]
     kind = _find_kind(outside)

@@ -10,15 +10,16 @@ from user_service.contrib.bulk.readers.headers import normalize_words
 from user_service.timeparse import AmbiguousRangeError, parse_days
 from user_service.timeparse.parts import parse_parts
 
-_DAYS_IN_OTHER_LANGUAGES = (
+_DAY_NAMES = (
+    " ".join(DAYS),
     "montag dienstag mittwoch donnerstag freitag samstag sonntag",
     "lundi mardi mercredi jeudi vendredi samedi dimanche",
     "lunes martes miercoles jueves viernes sabado domingo",
 )
-_ENGLISH_DAYS = {name: day for names in _DAYS_IN_OTHER_LANGUAGES for name, day in zip(names.split(), DAYS, strict=True)}
+_ENGLISH_DAYS = {name: day for names in _DAY_NAMES[1:] for name, day in zip(names.split(), DAYS, strict=True)}
 _OTHER_DAY_NAME = re.compile(rf"\b(?:{'|'.join(_ENGLISH_DAYS)}|mi[éÉ]rcoles|s[áÁ]bado)\b", re.ASCII | re.IGNORECASE)
-_FULL_DAY_NAMES = "|".join([*DAYS, *_ENGLISH_DAYS])
-_SHORT_DAY_NAMES = "mon?|tue?|wed?|th(?:ur?)?|fri?|sat?|sun?|m(?=-)|di|mi|do|so|lun?"
+_DAY = rf"(?:{'|'.join(DAYS)}|mon|tue|wed|thur?|fri|sat|sun|weekday|weekend)s?"
+_FIRST_DAY = rf"{'|'.join(_ENGLISH_DAYS)}|mo|tu|we|th|fr|sa|su|m(?=-)|di|mi|do|so|lun?|daily|every"
 
 _HOUR = r"(?:2[0-4]|[01]?\d)"
 _SUFFIX = r" ?(?:[ap]\.?m?\.?|h|uhr)"
@@ -26,18 +27,16 @@ _TIME = rf"(?:{_HOUR}(?:[:.h]\d\d(?::\d\d)?)?(?:{_SUFFIX})?|[0-2]\d[0-5]\d|noon|
 # Within a longer run of digits and dashes, a range is part of a date or a phone number.
 _RANGE = rf"(?<![\d/.+]){_TIME}\s*(?:[-\u2010-\u2015\u2212~]|to|till?|until|bis|[aà])\s*{_TIME}(?!\d|[-/]\d)"
 _ANY_RANGE = re.compile(rf"(?<!\d-){_RANGE}", re.IGNORECASE)
-_BARE_RANGE = re.compile(rf"(?:from )?{_RANGE}", re.IGNORECASE)
-_STARTS_WITH_DAY = re.compile(
-    rf"\W*(?:{_FULL_DAY_NAMES}|{_SHORT_DAY_NAMES}|week(?:day|end)|daily|every)s?\b", re.IGNORECASE
-)
+_ANY_DAY = re.compile(rf"^\W*(?:{_FIRST_DAY})s?\b|\b{_DAY}\b", re.IGNORECASE)
+_DAYS = re.compile(rf"\b{_DAY}(?:\W+(?:to |through |and )?{_DAY})*\b", re.IGNORECASE)
 _BARE_TIME = re.compile(_TIME, re.IGNORECASE)
-_DATE = re.compile(r"\d{1,4}[-./]\d\d?[-./]\d{1,4}|\d\d?/\d\d?")
+_MONTH = "(?:Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec)"
+_DATE = re.compile(rf"\d[-./]\d\d?[-./]\d|\d\d?/\d\d?|\d[- ]{_MONTH}|\b{_MONTH}[a-z]* \d")
 _DAY_OFF = re.compile(r"(?:day )?off|none|closed|n/a|(?:not |un)available|[-\u2010-\u2015\u2212]+", re.IGNORECASE)
 
-_DAY_NAMES = "|".join(name for day in DAYS for name in (day, day[:3]))
 # After other digits, a range is the end of a phone number: "+49 30 1234-56".
 _STRAY_RANGE = r"(?<!\S)(?<!\d )(?<!\d\) )[\d.:]{1,5} ?[-–] ?\d\d?(?![\d-])"
-_DAY_OR_RANGE = re.compile(rf"\b(?:{_DAY_NAMES})s?\b|{_STRAY_RANGE}", re.IGNORECASE)
+_DAY_OR_RANGE = re.compile(rf"\b{_DAY}\b|{_STRAY_RANGE}", re.IGNORECASE)
 _WORKING_DAYS = 5
 _START_LENGTH = 100  # parsing no more of a cell keeps a column of long notes fast
 
@@ -47,12 +46,8 @@ def has_range(cell: str) -> bool:
     return bool(_ANY_RANGE.search(cell))
 
 
-def starts_with_range(cell: str) -> bool:
-    return bool(_BARE_RANGE.match(cell))
-
-
 def has_days_with_times(cell: str) -> bool:
-    return bool(_STARTS_WITH_DAY.match(cell)) and has_range(cell)
+    return has_range(cell) and bool(_ANY_DAY.search(cell))
 
 
 def is_time(cell: str) -> bool:
@@ -60,10 +55,15 @@ def is_time(cell: str) -> bool:
     return bool(_BARE_TIME.fullmatch(" ".join(cell.split())))
 
 
+def is_clock_time(cell: str) -> bool:
+    return is_time(cell) and not cell.isdigit()
+
+
 def has_date(cell: str) -> bool:
     return bool(_DATE.search(cell[:_START_LENGTH]))
 
 
+@lru_cache(maxsize=4096)
 def is_day_off(cell: str) -> bool:
     return bool(_DAY_OFF.fullmatch(cell))
 
@@ -88,13 +88,32 @@ def find_weekdays(text: str) -> str:
         return ""
 
 
-def find_abbreviated_week(headers: Sequence[str]) -> dict[int, str]:
+def split_headers(headers: Sequence[str]) -> list[tuple[str, str]]:
+    """Return the weekdays in each header, such as "Mon-Fri start", and its other words."""
+    words = [normalize_words(header).partition(" ") for header in headers]
+    abbreviated = _find_abbreviated_week([first for first, _, _ in words])
+    results = []
+    for index, header in enumerate(headers):
+        text = translate_days(re.sub("_|(?<=[a-z]{2})(?=[A-Z])", " ", header))
+        match = _DAYS.search(text)
+        if index in abbreviated:
+            results.append((abbreviated[index], words[index][2]))
+        elif days := find_weekdays(text):
+            results.append((days, ""))
+        else:
+            days = find_weekdays(match[0]) if match else ""
+            results.append((days, normalize_words(_DAYS.sub(" ", text, count=1) if days else header)))
+    return results
+
+
+def _find_abbreviated_week(headers: Sequence[str]) -> dict[int, str]:
     """Return the days of headers such as M, T, W, T, F by their index. Only their order tells which days they are."""
-    for names, start in product((" ".join(DAYS), *_DAYS_IN_OTHER_LANGUAGES), range(len(headers))):
-        pairs = zip(headers[start:], names.split(), strict=False)
+    for start, names, first_day, width in product(range(len(headers)), _DAY_NAMES, (0, -1), (1, 2)):
+        days = [day for day in range(first_day, first_day + len(DAYS)) for _ in range(width)]
+        pairs = zip(headers[start:], [names.split()[day] for day in days], strict=False)
         count = len(list(takewhile(lambda pair: pair[0] and pair[1].startswith(pair[0]), pairs)))
-        if count >= _WORKING_DAYS:
-            return {start + offset: DAYS[offset][:3].title() for offset in range(count)}
+        if count >= _WORKING_DAYS * width:
+            return {start + offset: DAYS[days[offset]][:3].title() for offset in range(count)}
     return {}
 
 

@@ -3,7 +3,7 @@
 import io
 import json
 import re
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterator
 from functools import partial
 
 from rest_framework.exceptions import ParseError
@@ -22,6 +22,7 @@ MAX_DOCUMENT_LENGTH = 32 * 1024 * 1024
 _VALUE_START = re.compile(r"[^\s,\[\]]")
 # Only finds where a value ends. It does not convert integers, because `int` rejects very long ones.
 _VALUE_SCANNER = json.JSONDecoder(parse_int=str)
+_INVALID_JSON = "Invalid JSON: {}. The rest of the file is skipped."
 
 
 def read_json(file: io.TextIOWrapper, first_line: str, first_line_number: int) -> ImportFile:
@@ -32,7 +33,8 @@ def read_json(file: io.TextIOWrapper, first_line: str, first_line_number: int) -
     """
     is_json_lines = first_line.lstrip().startswith("{") and not first_line.rstrip().endswith(("{", "[", ","))
     if is_json_lines:
-        return ImportFile(_read_json_lines(iter_lines(file, first_line), first_line_number), is_exact=True)
+        lines = enumerate(iter_lines(file, first_line), first_line_number)
+        return ImportFile((_read_object(number, line) for number, line in lines if line.strip()), is_exact=True)
     document = first_line + file.read(MAX_DOCUMENT_LENGTH)
     if len(document) > MAX_DOCUMENT_LENGTH:
         raise FileFormatError(
@@ -41,15 +43,7 @@ def read_json(file: io.TextIOWrapper, first_line: str, first_line_number: int) -
     return ImportFile(_read_document(document, first_line_number), is_exact=True)
 
 
-def _read_json_lines(lines: Iterable[str], first_line_number: int) -> Iterator[ImportRow]:
-    serializer = UserImportSerializer()
-    for line_number, line in enumerate(lines, first_line_number):
-        if line.strip():
-            yield _read_object(line_number, serializer, line)
-
-
 def _read_document(document: str, first_line_number: int) -> Iterator[ImportRow]:
-    serializer = UserImportSerializer()
     position, line_number = 0, first_line_number
     while match := _VALUE_START.search(document, position):
         start = match.start()
@@ -57,18 +51,17 @@ def _read_document(document: str, first_line_number: int) -> Iterator[ImportRow]
         try:
             _, position = _VALUE_SCANNER.raw_decode(document, start)
         except json.JSONDecodeError as exc:
-            message = f"Invalid JSON: {exc.msg}. The rest of the file is skipped."
-            yield build_error_row(first_line_number + exc.lineno - 1, ParseError(message))
+            yield build_error_row(first_line_number + exc.lineno - 1, ParseError(_INVALID_JSON.format(exc.msg)))
             return
         except RecursionError:
-            message = "Invalid JSON: It is nested too deeply. The rest of the file is skipped."
-            yield build_error_row(line_number, ParseError(message))
+            yield build_error_row(line_number, ParseError(_INVALID_JSON.format("It is nested too deeply")))
             return
-        yield _read_object(line_number, serializer, document[start:position])
+        yield _read_object(line_number, document[start:position])
         line_number += document.count("\n", start, position)
 
 
-def _read_object(line_number: int, serializer: UserImportSerializer, text: str) -> ImportRow:
+def _read_object(line_number: int, text: str) -> ImportRow:
+    serializer = UserImportSerializer.shared()
     row = validate_row(line_number, serializer, partial(_parse_object, text))
     if not row.errors:  # respelling every object would slow down the import of an export
         return row

@@ -10,7 +10,7 @@ import re
 from itertools import combinations
 from typing import NamedTuple
 
-from user_service.contrib.bulk.exceptions import ColumnError
+from user_service.contrib.bulk.exceptions import FileFormatError
 from user_service.contrib.bulk.readers.columns import MOST, Column, Name
 from user_service.contrib.bulk.readers.headers import NAME_KINDS, Role, is_secondary, normalize_header
 from user_service.contrib.bulk.readers.values import is_usual
@@ -39,7 +39,7 @@ def find_email_columns(columns: list[Column]) -> list[Column]:
 
 
 def select_person(columns: list[Column], emails: list[Column], names: list[Name]) -> Person:
-    """Return the person whom the rows are about. Raise ColumnError if there is doubt."""
+    """Return the person whom the rows are about. Raise FileFormatError if there is doubt."""
     owners = {email: find_owner(email, emails, names) for email in emails}
     ranked_emails = sorted(emails, key=_rank_email)
     distinct_owners = dict.fromkeys(filter(None, owners.values()))
@@ -48,21 +48,23 @@ def select_person(columns: list[Column], emails: list[Column], names: list[Name]
     person, *others = people or [_select_only_person(emails, names)]
     unowned = [email for email, owner in owners.items() if not owner and email.values and email not in person.emails]
     if any(_is_rival(other, person) for other in others) or any(_may_be_better(email, person) for email in unowned):
-        raise ColumnError("The rows have the emails of different people.")
+        raise FileFormatError("The rows have the emails of different people.")
     if _is_about_someone_else(person, columns, names):
-        raise ColumnError(f"The column {person.emails[0].header.text!r} seems to belong to a host or a third party.")
+        raise FileFormatError(
+            f"The column {person.emails[0].header.text!r} seems to belong to a host or a third party."
+        )
     if other_half := _find_other_half(person, names):
-        raise ColumnError(f"The column {other_half.header.text!r} may be a part of the name.")
+        raise FileFormatError(f"The column {other_half.header.text!r} may be a part of the name.")
     for left, right in combinations([column for column in person.emails + person.name.columns if column.values], 2):
         if normalize_header(left.header.text) == normalize_header(right.header.text) and left.cells != right.cells:
-            raise ColumnError(f"The columns {left.index + 1} and {right.index + 1} are both {left.header.text!r}.")
+            raise FileFormatError(f"The columns {left.index + 1} and {right.index + 1} are both {left.header.text!r}.")
     if _is_assumed(person):
-        raise ColumnError(f"The addresses in {person.emails[0].header.text!r} may be someone else's.")
+        raise FileFormatError(f"The addresses in {person.emails[0].header.text!r} may be someone else's.")
     return person
 
 
 def _select_only_person(emails: list[Column], names: list[Name]) -> Person:
-    """Pair the only name with the only email. Raise ColumnError if there are more, or if it is someone else's."""
+    """Pair the only name with the only email. Raise FileFormatError if there are more, or if it is someone else's."""
     possible = [name for name in names if any(name.cells) and (name.is_labeled or name.has_several_words)]
     known = [name for name in possible if name.is_labeled or name.role != Role.UNKNOWN]
     if len(known) == len(emails) == 1 and known[0].is_labeled:
@@ -72,7 +74,7 @@ def _select_only_person(emails: list[Column], names: list[Name]) -> Person:
         is_shared = email.is_constant and len(set(filter(None, name.cells))) > 1
         if name in similar or not (similar or has_third_party or is_shared):
             return Person(name, emails)
-    raise ColumnError("No column for the name was found that clearly belongs to the email.")
+    raise FileFormatError("No column for the name was found that clearly belongs to the email.")
 
 
 def _is_assumed(person: Person) -> bool:

@@ -3,11 +3,12 @@
 import csv
 import re
 from collections.abc import Iterable, Iterator
-from itertools import chain, groupby, islice, pairwise
+from itertools import chain, groupby, islice, pairwise, zip_longest
 from operator import itemgetter
 from typing import NamedTuple
 
 from user_service.contrib.bulk.exceptions import FileFormatError
+from user_service.contrib.bulk.readers import hour_values
 from user_service.contrib.bulk.readers.headers import NAME_KINDS, Role, parse_header
 from user_service.contrib.bulk.readers.values import is_email_list
 
@@ -27,12 +28,14 @@ class CSVRow(NamedTuple):
     """A row and the number of its first line.
 
     `cells` omits empty cells at the end, and is empty after bad quotes. `width` counts all cells.
+    Only a header has a `title`: the text above it.
     """
 
     line: int
     cells: list[str]
     width: int
     follows_empty_row: bool
+    title: str = ""
 
     @property
     def has_email(self) -> bool:
@@ -62,16 +65,19 @@ def iter_tables(all_rows: Iterator[CSVRow]) -> Iterator[Table]:
         yield Table(header, list(islice(rows, _SAMPLE_ROWS)), rows)
 
 
-def _assign_headers(header: CSVRow, rows: Iterator[CSVRow]) -> Iterator[tuple[CSVRow, CSVRow]]:
+def _assign_headers(header: CSVRow, parts: list[list[str]], rows: Iterator[CSVRow]) -> Iterator[tuple[CSVRow, CSVRow]]:
     """Yield each row with its header, starting with the header itself. Omit repeated headers and their titles."""
     yield header, header
+    title = ""
     for row, next_row in pairwise(chain(rows, [None])):
-        if row is None or row.cells == header.cells:
+        if row is None or row.cells in parts:
             continue
         if row.may_be_heading and next_row and _is_next_header(next_row, header):
+            title = max(row.cells)
             continue
         if _is_next_header(row, header):
-            header = row
+            header, parts = row._replace(title=title), [row.cells]
+        title = ""
         yield header, row
         if not row.cells:  # the following lines may be part of its cell
             return
@@ -100,12 +106,35 @@ def rate_as_list(rows: list[CSVRow]) -> int:
     return any(row.has_email for row in rows) and 1 + any(map(_names_email_column, rows))
 
 
-def _read_first_header(rows: Iterator[CSVRow]) -> tuple[CSVRow, Iterator[CSVRow]]:
+def _read_first_header(rows: Iterator[CSVRow]) -> tuple[CSVRow, list[list[str]], Iterator[CSVRow]]:
+    """Return the header, the cells of its one or two rows, and the rows below it."""
     first_rows = list(islice(rows, _HEADER_SEARCH_ROWS))
     index = _find_header(first_rows)
     if index is None:
         raise FileFormatError(_NO_HEADER_MESSAGE)
-    return first_rows[index], chain(first_rows[index + 1 :], rows)
+    header, start, end = first_rows[index], index, index + 1
+    for top in range(max(index - 1, 0), min(index + 1, len(first_rows) - 1)):
+        if joined := _join_headers(first_rows[top], first_rows[top + 1]):
+            header, start, end = joined, top, top + 2
+    title = " ".join(cell for row in first_rows[:start] for cell in row.cells if cell)
+    return header._replace(title=title), [row.cells for row in first_rows[start:end]], chain(first_rows[end:], rows)
+
+
+def _join_headers(upper: CSVRow, lower: CSVRow) -> CSVRow | None:
+    """Read two rows with weekdays as one header. A text in the upper row, such as "Monday", spans empty cells."""
+    upper_days, lower_days = ({days for days, _ in hour_values.split_headers(r.cells) if days} for r in (upper, lower))
+    checks = (is_email_list, hour_values.has_range, hour_values.is_time, hour_values.is_day_off)
+    is_data = any(check(cell) for cell in lower.cells for check in checks)
+    if is_data or not (upper_days or lower_days) or min(upper.filled_count, lower.filled_count) < 2:
+        return None
+    cells, above = [], ""
+    for top, bottom in zip_longest(upper.cells, lower.cells, fillvalue=""):
+        own = [cell for cell in (bottom, top) if parse_header(cell).kind in ("email", "timezone", *NAME_KINDS)]
+        if own and top and bottom and top != bottom and (bottom not in own or len(upper_days) < 2):
+            return None  # a person without an email, or a title
+        above = "" if own else top or above
+        cells.append(f"{above} {bottom}".strip() if bottom and bottom != top else top)
+    return lower._replace(cells=cells, width=max(upper.width, lower.width))
 
 
 def _rate_rows(rows: list[CSVRow]) -> tuple[bool, int, int, int]:

@@ -12,6 +12,8 @@ _MAILBOX = re.compile(r"(?:[^<>]*<)?(?:mailto:)?([^<>]*)>?", re.IGNORECASE)  # A
 _ENTRA_GUEST = re.compile(r"^(.+)_([^_@]+)#ext#@.+", re.IGNORECASE)  # ann_example.org#EXT#@contoso.onmicrosoft.com
 _ADDRESS = re.compile(r"[^\s@|]+@[^\s@|]+")
 _IDENTIFIER = re.compile(r"[0-9a-f]{8}(?:-?[0-9a-f]{4}){3}-?[0-9a-f]{12}", re.IGNORECASE)
+NO_RESULT = "#NO_RESULT!"  # stands for a formula that no spreadsheet has calculated
+FORMULA_ERROR = re.compile(r"#(?:[A-Z/0_]+[!?]|N/A)")
 _UMLAUT = re.compile("(?<=[aou])e")  # addresses spell ü as u or as ue
 
 
@@ -69,8 +71,3 @@ def is_identifier(value: str) -> bool:
 def normalize_name(name: str) -> str:
     """Collapse whitespace and compose accents, which macOS exports as separate characters."""
     return unicodedata.normalize("NFC", " ".join(name.split()))
-
-
-def validate_decoded(values: Iterable[str]) -> None:
-    """Raise UnicodeEncodeError if a value contains the lone surrogates that stand for undecodable bytes."""
-    "".join(values).encode()

@@ -11,7 +11,7 @@ from typing import NamedTuple
 from common.domain import timezones
 from user_service.contrib.bulk.models import ImportFile
 from user_service.contrib.bulk.readers.rows import ParsedRow, skip_if_without_email, validate_row
-from user_service.contrib.bulk.readers.values import extract_emails, normalize_name, validate_decoded
+from user_service.contrib.bulk.readers.values import extract_emails, normalize_name
 from user_service.contrib.bulk.serializers import OptionalNameImportSerializer
 from user_service.ical.components import unfold
 
@@ -57,10 +57,8 @@ class Property(NamedTuple):
 
 def read_vcards(lines: Iterator[str], first_line_number: int) -> ImportFile:
     serializer = OptionalNameImportSerializer()
-    rows = (
-        validate_row(line_number, serializer, partial(_parse_card, properties))
-        for line_number, properties in _iter_cards(lines, first_line_number)
-    )
+    cards = _iter_cards(lines, first_line_number)
+    rows = (validate_row(line_number, serializer, partial(_parse_card, card)) for line_number, card in cards)
     return ImportFile(map(skip_if_without_email, rows))
 
 
@@ -94,13 +92,11 @@ def _parse_card(properties: list[Property]) -> ParsedRow:
     if timezone not in timezones.get_timezone_names():  # many cards have a UTC offset instead
         timezone = ""
     data = {"name": _parse_name(first_values), "email": email, "timezone": timezone}
-    validate_decoded(data.values())
+    "".join(data.values()).encode()  # raises UnicodeEncodeError for the lone surrogates of undecodable bytes
     return ParsedRow({field: value for field, value in data.items() if value}, other_emails)
 
 
 def _parse_name(values: dict[str, str]) -> str:
-    name = values.get("FN")
-    if not name:
-        family_and_given_name = re.split(r"(?<!\\);", values.get("N", ""))[:2]
-        name = " ".join(reversed(family_and_given_name))
+    family_and_given_name = re.split(r"(?<!\\);", values.get("N", ""))[:2]
+    name = values.get("FN") or " ".join(reversed(family_and_given_name))
     return normalize_name(re.sub(r"\\(.)", r"\1", name))

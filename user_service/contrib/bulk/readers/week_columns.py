@@ -1,39 +1,28 @@
-"""Find the columns of a table that hold the weekly availability. Stop if a column of hours would be lost or misread."""
+"""Find the columns of a table that may hold a week. Only a listed header or an option has one of them read."""
 
 import re
 from collections import defaultdict
-from collections.abc import Callable, Sequence
 
-from user_service.contrib.bulk.exceptions import ColumnError
 from user_service.contrib.bulk.readers import hour_values as values
 from user_service.contrib.bulk.readers.columns import Column
-from user_service.contrib.bulk.readers.headers import REMARK, normalize_words
-from user_service.contrib.bulk.readers.timezones import mentions_timezone
 from user_service.contrib.bulk.readers.values import is_usual
-from user_service.contrib.bulk.readers.week_layouts import DayColumns, ShiftColumns, Times, WeekColumn, WeekLayout
+from user_service.contrib.bulk.readers.week_layouts import Times, WeekLayout
 
-# These patterns match headers after `normalize_words`.
-_HOURS = (
-    r"avail\w*|free|intervals|hours|hrs|schedules?|shifts?|rota|roster|timetable|work(?:ing)? ?(?:times?|week|pattern)|"
-    r"verfugbar\w*|(?:arbeits|buro|dienst|sprech)zeit(?:en)?|disponib\w*|horaires?|heures|horarios?"
+# The README prints these lists. They match a whole header, without its weekdays and spaces.
+_FREE_TIME = re.compile(
+    "(?:your)?(?:weekly)?availability|workinghours|intervals|verfugbarkeit|disponibilites?|disponibilidad"
 )
-_HOURS_WORD = re.compile(rf"\b(?:{_HOURS}|work(?:ing)?hours|when .*work)\b")
-_NEGATION = re.compile(
-    r"\b(?:not?|non|never|cannot|can t|except|off|out of|outside|after|busy|blocked|away|lunch|breaks?|quiet|class|"
-    r"on call|unavail\w*|nicht|keine?|pas|hors|sin|indisponib\w*)\b"
+_OTHER_HOURS = re.compile("schedule|hours")
+_SHIFT = re.compile("days?|workingdays|(?:start|end|from|to|in|out)(?:time)?|time(?:in|out)")
+
+# These only tell a start from an end, and have no column read.
+_START = re.compile(r"\b(?:starts?|begin|from|in|first day|von|beginn|debut|desde|inicio)\b(?: times?)?(?: \d$)?")
+_END = re.compile(r"\b(?:ends?|finish|to|until|out|last day|bis|ende|fin|hasta)\b(?: times?)?(?: \d$)?")
+_ABSENCE = re.compile(
+    r"absen[ct]|(?<!last )\bleave\b(?! time)|vacation|holiday|time off|\bpto\b|\bsick|out of office|"
+    r"abwesen|urlaub|\bcong[eé]s?\b|ausencia|vacaciones",
+    re.IGNORECASE,
 )
-_START = "start|starts|begin|from|in|von|beginn|anfang|debut|de|desde|inicio|entrada"
-_END = "end|ends|finish|stop|to|until|till|out|bis|ende|fin|a|hasta|salida"
-_EDGE = {
-    edge: re.compile(rf"^(?:{words})\b|\b(?:{words})(?: times?| at)?(?: \d)?$")
-    for edge, words in (("start", _START), ("end", _END))
-}
-_FILLER = "times?|zeit|uhrzeit|heure|hora|work|working|office|morning|afternoon|what|when|are|you|your|on|at"
-_TIMES_WORD = re.compile(rf"\b(?:{_HOURS}|{_START}|{_END}|{_FILLER})\b(?: \d$)?")
-_DAYS_WORD = re.compile(
-    r"\b(?:(?:work(?:ing)?|week)?days?|(?:wochen|arbeits)?tage?|jours?|dias?|week(?:ly)?|which|do|of|the|s)\b"
-)
-_DATE_HEADERS = ("date", "datum", "fecha")
 _RECORD_HEADER = re.compile("creat|updat|modif|chang|edit|export")
 _TIMESTAMP_HEADER = re.compile(
     r"time ?stamp|submitted (?:at|on)|(?:submission|submit|completion) (?:date|time)|date submitted|zeitstempel|"
@@ -41,49 +30,103 @@ _TIMESTAMP_HEADER = re.compile(
 )
 
 
-def find_week_layout(
-    columns: list[Column], chosen: Column | None, is_own: Callable[[Column], bool]
-) -> WeekLayout | None:
-    """Return the layout that has the `chosen` column, or else the only one. Raise ColumnError if there is doubt."""
-    usable = [column for column in columns if not _NEGATION.search(column.words)]
-    with_days = [column for column in usable if _holds_days(column)]
-    layouts: list[WeekLayout] = [*_find_day_layouts(usable)]
-    if chosen:
-        layouts += _find_shift_layouts(usable, with_days)
-        if len(with_days) == 1 and _holds_ranges(chosen):
-            layouts.append(ShiftColumns(with_days[0], [(chosen,)]))
-        if len(with_days) == 1 and (edges := _find_edge_columns(usable)):
-            layouts.append(ShiftColumns(with_days[0], _pair_columns(edges)))
-        chosen_layout = next((layout for layout in layouts if chosen in layout.columns), WeekColumn(chosen))
-        _validate_times_have_headers(chosen_layout, columns)
-        return chosen_layout
+class WeekFinder:
+    """The `layouts` that some columns can form, best first. Those that are `listed` need no option."""
 
-    layouts += _find_shift_layouts(usable, [column for column in with_days if _has_days_header(column)])
-    used = [column for layout in layouts for column in layout.columns]
-    unused = [column for column in columns if column not in used]
-    labeled = [column for column in unused if column in usable and _HOURS_WORD.search(column.words) and is_own(column)]
-    filled = [WeekColumn(column) for column in labeled if _holds_weeks(column)]
-    layouts += filled
-    if len(layouts) > 1:
-        raise _build_error("Several columns may hold the weekly availability.", layouts)
-    layout = layouts[0] if layouts else None
-    others = [column for column in unused if WeekColumn(column) not in filled]
-    _validate_times_have_headers(layout, others)
-    _validate_other_hours(layout, others)
-    _validate_times_have_days(layout, others)
-    if layout and any(mentions_timezone(column.header.text) for column in layout.columns):
-        raise _build_error(
-            "A header of the hours names a time zone, but hours are stored in each user's own time zone. "
-            "If that is the same, choose the column. Without a column of time zones, also pass --timezone.",
-            [layout],
-        )
-    # A column that is empty in the sample may have hours further down.
-    return layout or next((WeekColumn(column) for column in labeled if not column.values), None)
+    def __init__(self, columns: list[Column]) -> None:
+        self._day_columns = list(filter(_holds_days, columns))
+        self._columns = [column for column in columns if column not in self._day_columns]
+        headers = values.split_headers([column.header.text for column in self._columns])
+        self._days = {column: days for column, (days, _) in zip(self._columns, headers, strict=True)}
+        self._words = {column: words for column, (_, words) in zip(self._columns, headers, strict=True)}
+        self._labels = {column: _END.sub("", _START.sub("", words)).strip() for column, words in self._words.items()}
+        weeks = [column for column in self._columns if _holds_weeks(column) and not self._days[column]]
+        layouts = [*(WeekLayout({"": [(column,)]}) for column in weeks), *self._find_grids(), *self._find_shifts(weeks)]
+        self.listed = list(filter(self._is_listed, layouts))
+        self.layouts = sorted(layouts, key=lambda layout: (layout not in self.listed, -len(layout.columns)))
+
+    def choose(self, chosen: list[Column]) -> WeekLayout:
+        """Return the layout of the columns that options name. Unless they are a whole shift, they bring the rest."""
+        labels = {self._labels[column] for column in chosen if self._days.get(column)}
+        alike = [column for column in self._columns if self._days[column] and self._labels[column] in labels]
+        exact = self._build(sorted({*chosen, *alike}, key=lambda column: column.index))
+        larger = [layout for layout in self.layouts if set(chosen) <= set(layout.columns)]
+        if exact.day_columns and exact.has_any_hours:
+            return exact
+        return min(larger, key=lambda layout: (layout not in self.listed, len(layout.columns)), default=exact)
+
+    def find_lost_day(self, layout: WeekLayout) -> Column | None:
+        """Return a column of hours that the layout omits, although it seems to be a misspelled day or a part of one."""
+        indexes = [column.index for column in layout.columns if self._days.get(column) or layout.day_columns]
+        for column in self._columns if indexes else ():
+            reach = 1 if len(column.words) <= len("Mon") else 0  # such as Di after Mo
+            is_among = min(indexes) - reach <= column.index <= max(indexes) + reach
+            is_lost = is_among and column not in layout.columns and not self._days[column]
+            if is_lost and not (column.words and layout.day_columns) and any(map(values.has_range, column.values)):
+                return column
+        return None
+
+    def _find_grids(self) -> list[WeekLayout]:
+        """Return the layouts with weekdays in their headers. Only a listed one may lack a day that another has."""
+        grids = [self._build(group) for group in self._group([each for each in self._columns if self._days[each]], [])]
+        day_count = max((len(grid.times_by_days) for grid in grids), default=0)
+        return [grid for grid in grids if len(grid.times_by_days) == day_count or self._is_listed(grid)]
+
+    def _find_shifts(self, weeks: list[Column]) -> list[WeekLayout]:
+        times = [column for column in self._columns if not self._days[column] and column not in weeks]
+        groups = {days: self._group(times, [days]) for days in self._day_columns}
+        used = {column for found in groups.values() for group in found for column in group}
+        repeated = self._build([*self._day_columns, *(column for column in times if column in used)])
+        if len(repeated.day_columns) > 1:  # Day 1, Start 1, End 1, Day 2, ...
+            return [repeated]
+        return [self._build(group) for found in groups.values() for group in found]
+
+    def _group(self, columns: list[Column], days: list[Column]) -> list[list[Column]]:
+        """Group the columns with hours by their other words, such as "morning". Add all together, if they add up."""
+        by_words: dict[str, list[Column]] = defaultdict(list)
+        for column in columns:
+            by_words[self._labels[column]].append(column)
+        groups: list[list[Column]] = []
+        unpaired = []  # such as "Earliest" and "Latest"
+        for group in by_words.values():
+            layout = self._build(days + group)
+            if layout.has_any_hours or (self._is_listed(layout) and any(column.has_errors for column in group)):
+                groups.append(group)
+            elif any(values.is_clock_time(cell) for column in group for cell in column.values):
+                unpaired += group
+        if unpaired and self._build(days + unpaired).has_any_hours:
+            groups.append(unpaired)
+        union = [column for column in columns if any(column in group for group in groups)]
+        if len(groups) > 1 and any(map(self._build(days + union).is_valid, union[0].sample)):
+            groups.append(union)
+        return [days + group for group in groups]
+
+    def _build(self, columns: list[Column]) -> WeekLayout:
+        """Times without days in their header have those of the preceding column of days."""
+        day_columns = [column for column in columns if column in self._day_columns]
+        by_days: dict[str | Column, list[Column]] = defaultdict(list)
+        for column in columns:
+            if column not in day_columns:
+                nearest = [days for days in day_columns if days.index < column.index][-1:] or day_columns
+                by_days[nearest[0] if nearest else self._days.get(column, "")].append(column)
+        times_by_days = {days: _pair(group) for days, group in by_days.items()}
+        return WeekLayout(times_by_days or {"": [(column,) for column in columns]})
+
+    def _is_listed(self, layout: WeekLayout) -> bool:
+        words = [self._words.get(column, column.words).replace(" ", "") for column in layout.columns]
+        if layout.is_one_cell:
+            return is_free_time(layout.columns[0]) or bool(_OTHER_HOURS.fullmatch(words[0]))
+        return all(_SHIFT.fullmatch(word) or not (word or layout.day_columns) for word in words)
+
+
+def is_free_time(column: Column) -> bool:
+    return bool(_FREE_TIME.fullmatch(column.words.replace(" ", "")))
 
 
 def has_responses(columns: list[Column], layout: WeekLayout | None) -> bool:
     """Return whether the rows are a form's responses, each of which has a whole week and corrects earlier ones."""
-    if isinstance(layout, ShiftColumns) and not any("," in values.find_weekdays(cell) for cell in layout.days.values):
+    day_columns = layout.day_columns if layout else []
+    if len(day_columns) == 1 and not any("," in values.find_weekdays(cell) for cell in day_columns[0].values):
         return False  # a response for each day
     # Forms put their time stamps first, under a header in any language.
     first = columns[0]
@@ -92,164 +135,37 @@ def has_responses(columns: list[Column], layout: WeekLayout | None) -> bool:
     return is_form or any(_TIMESTAMP_HEADER.search(column.words) for column in columns)
 
 
+def lists_absences(columns: list[Column], emails: list[Column], title: str) -> bool:
+    """Return whether each person's row has a start and an end date, and the table names an absence."""
+    rows = [row for row in columns[0].sample if any(row[email.index] for email in emails)]
+    dated = [column for column in columns if rows and all(values.has_date(row[column.index]) for row in rows)]
+    texts = [title, *(text for column in columns for text in (column.words, *column.values) if "@" not in text)]
+    return {_START, _END} <= set(map(_find_edge, dated)) and any(map(_ABSENCE.search, texts))
+
+
 def _holds_weeks(column: Column) -> bool:
-    """Other products use "Availability" and "Hours" for values such as "Full-time" and 20. "Intervals" is ours."""
-    return any(map(values.has_range, column.values)) or (column.header.kind == "intervals" and bool(column.values))
-
-
-def _has_days_header(column: Column) -> bool:
-    """Accept "Day" and "Working days", but not "Remote days"."""
-    return bool(column.words) and not _DAYS_WORD.sub("", _TIMES_WORD.sub("", _get_label(column))).strip()
+    """Other products use "Availability" for values such as "Full-time". "Intervals" is ours."""
+    is_ours = (column.words == "intervals" and bool(column.values)) or (is_free_time(column) and column.has_errors)
+    return is_ours or any(map(values.has_days_with_times, column.values))
 
 
 def _holds_days(column: Column) -> bool:
-    if _has_days_header(column) and _DAYS_WORD.search(column.words):
+    if _SHIFT.fullmatch(column.words.replace(" ", "")):
         return any(map(values.find_weekdays, column.values))
     return is_usual(len(cell) > 2 and values.find_weekdays(cell) for cell in column.values)  # M and F may be genders
 
 
-def _holds_ranges(column: Column) -> bool:
-    return is_usual(values.starts_with_range(cell) for cell in column.values if not values.is_day_off(cell))
+def _find_edge(column: Column) -> re.Pattern[str] | None:
+    edges = [edge for edge in (_START, _END) if edge.search(column.words)]
+    return edges[0] if len(edges) == 1 else None
 
 
-def _find_day_layouts(columns: list[Column]) -> list[DayColumns]:
-    by_days: dict[str, list[Column]] = defaultdict(list)
-    abbreviated = values.find_abbreviated_week([column.words for column in columns])
-    for position, column in enumerate(columns):
-        days = abbreviated.get(position) or _find_header_days(column.header.text)
-        if days and not _holds_days(column):  # "Weekday" may be above the days of shifts
-            by_days[days].append(column)
-    layout = DayColumns({days: _pair_columns(group) for days, group in by_days.items()})
-    # Any value with digits counts, because spreadsheets turn 9-12 into a date. But 8 or 7.5 is a number of hours.
-    has_times = any(
-        re.search(r"\d", cell) and (_find_edge(column) or not re.fullmatch(r"[\d.,]+", cell))
-        for column in layout.columns
-        for cell in column.values
-    )
-    cells = [cell for column in layout.columns for cell in column.values]
-    has_only_days_off = len(by_days) > 1 and cells and all(map(values.is_day_off, cells))
-    return [layout] if has_times or has_only_days_off else []
-
-
-def _find_header_days(header: str) -> str:
-    """Return the days of a header such as "Mon-Fri", "Monday start" or "Availability [Monday]", or ""."""
-    outside = REMARK.sub(" ", header)
-    texts = [outside, *(REMARK.findall(header) if _HOURS_WORD.search(normalize_words(outside)) else [])]
-    for text in texts:
-        # The words lose their punctuation, so keep the dash of a range as a word.
-        words = normalize_words(re.sub(r"[-–]|\bto\b", " thru ", text.replace("/", " and ")))
-        rest = re.sub(r"^(?:\s|thru\b)+|(?:\s|\bthru)+$", "", _TIMES_WORD.sub("", words))
-        if days := values.find_weekdays(text) or values.find_weekdays(rest):
-            return days
-    return ""
-
-
-def _find_shift_layouts(columns: list[Column], day_columns: list[Column]) -> list[ShiftColumns]:
-    labeled = [column for column in columns if column.words and not _TIMES_WORD.sub("", _get_label(column)).strip()]
-    with_times = [column for column in labeled if _holds_times(column)]
-    if not with_times:
-        return []
-    # The other half of a shift may be empty in the sample.
-    times = [column for column in labeled if column in with_times or (_find_edge(column) and not column.values)]
-    return [ShiftColumns(days, _pair_columns(times)) for days in day_columns]
-
-
-def _get_label(column: Column) -> str:
-    return normalize_words(REMARK.sub(" ", column.header.text))
-
-
-def _holds_times(column: Column) -> bool:
-    return any(map(values.is_time, column.values)) if _find_edge(column) else _holds_ranges(column)
-
-
-def _find_edge(column: Column) -> str:
-    """Return "start" or "end" if a column holds one end of a range, and otherwise ""."""
-    edges = [edge for edge, pattern in _EDGE.items() if pattern.search(_get_label(column))]
-    return edges[0] if len(edges) == 1 and not _holds_ranges(column) else ""
-
-
-def _find_edge_columns(columns: list[Column]) -> list[Column]:
-    return [column for column in columns if _find_edge(column) and _holds_clock_times(column)]
-
-
-def _pair_columns(columns: list[Column]) -> list[Times]:
-    starts, ends = ([column for column in columns if _find_edge(column) == edge] for edge in _EDGE)
+def _pair(columns: list[Column]) -> list[Times]:
+    """Pair each start with its end: by their headers, or else in their order."""
+    unranged = [column for column in columns if not is_usual(map(values.has_range, column.values))]
+    halves = [column for column in unranged if _find_edge(column) or any(map(values.is_time, column.values))]
+    starts, ends = ([column for column in halves if _find_edge(column) is edge] for edge in (_START, _END))
+    if len(starts + ends) < len(halves):
+        starts, ends = halves[::2], halves[1::2]
     pairs: list[Times] = list(zip(starts, ends, strict=False))
     return pairs + [(column,) for column in columns if not any(column in pair for pair in pairs)]
-
-
-def _validate_times_have_headers(layout: WeekLayout | None, columns: list[Column]) -> None:
-    """Reject a header that spans two columns, such as a day above "Start" and "End". Only the first would be read."""
-    if not isinstance(layout, DayColumns | ShiftColumns):
-        return
-    headers = {column.index: column.header.text for column in layout.columns}
-    for column in columns:
-        is_spanned = not column.header.text and column.index - 1 in headers
-        if is_spanned and any(values.is_time(cell) or values.has_range(cell) for cell in column.values):
-            raise _build_error(
-                f"Column {column.index + 1}, after {headers[column.index - 1]!r}, has times but no header. "
-                "Use one row of headers, with one for each column, such as Mon start and Mon end, "
-                "or Mon morning and Mon afternoon.",
-                [],
-            )
-
-
-def _validate_other_hours(layout: WeekLayout | None, others: list[Column]) -> None:
-    layouts = [layout] if layout else []
-    with_weeks = [column for column in others if any(map(values.has_days_with_times, column.values))]
-    with_ranges = [column for column in others if _holds_ranges(column)]
-    if isinstance(layout, WeekColumn):
-        # A few such cells right after the week are the ends of weeks without quotes, and errors of their rows.
-        with_weeks = [column for column in with_weeks if column.index != layout.column.index + 1 or _is_full(column)]
-    if with_weeks:
-        message = f"The column {with_weeks[0].header.text!r} holds hours, but may not be the weekly availability."
-        if layout:
-            message += " If they are the rest of a week, put quotes around that week."
-        raise _build_error(message, [*layouts, *map(WeekColumn, with_weeks)])
-    if not isinstance(layout, WeekColumn) and len(with_ranges) > (0 if layout else 1):
-        indexes = [column.index for column in layout.columns] if isinstance(layout, DayColumns) else [0]
-        is_among_days = any(min(indexes) < column.index < max(indexes) for column in with_ranges)
-        raise _build_error(
-            f"The column {with_ranges[0].header.text!r} holds hours, but its header is no day. "
-            "If it is one, write only its name, in English, such as Tuesday.",
-            [] if is_among_days else layouts,
-        )
-    if isinstance(layout, ShiftColumns) and any(column.words in _DATE_HEADERS and column.values for column in others):
-        raise _build_error("The table has dates, but the import stores hours for every week.", layouts)
-
-
-def _validate_times_have_days(layout: WeekLayout | None, others: list[Column]) -> None:
-    """Reject times without days. If a column has days under an unclear header, offer to combine both."""
-    edges = _find_edge_columns(others)
-    days = [column for column in others if _holds_days(column) and not _NEGATION.search(column.words)]
-    if isinstance(layout, WeekColumn):
-        with_times = layout.columns if all(map(values.starts_with_range, layout.column.values)) else []
-    elif set(map(_find_edge, edges)) == _EDGE.keys():
-        with_times = edges
-    else:
-        with_times = [column for column in others if days and not layout and _holds_ranges(column)]
-    if not with_times:
-        return
-    header = with_times[0].header.text
-    if days and not isinstance(layout, DayColumns | ShiftColumns):
-        message = f"It is unclear whether {days[0].header.text!r} and {header!r} are the weekly availability."
-        raise _build_error(message, [WeekColumn(with_times[0])])
-    raise _build_error(
-        f"The column {header!r} has times, but no column has their days. "
-        "Add a column Days, with weekdays such as Mon-Fri, or use headers such as Mon start. A date is no weekday.",
-        [layout] if isinstance(layout, DayColumns | ShiftColumns) else [],
-    )
-
-
-def _holds_clock_times(column: Column) -> bool:
-    """A bare number may also be a grade or an age, unless the header is just a word such as "Start"."""
-    is_plain = not _TIMES_WORD.sub("", column.words).strip()
-    return any(values.is_time(cell) and (not cell.isdigit() or (is_plain and len(cell) <= 2)) for cell in column.values)
-
-
-def _is_full(column: Column) -> bool:
-    return is_usual(map(values.has_days_with_times, column.cells)) or bool(_NEGATION.search(column.words))
-
-
-def _build_error(message: str, layouts: Sequence[WeekLayout]) -> ColumnError:
-    return ColumnError(message, "availability", [layout.columns[0].index for layout in layouts])

@@ -1,12 +1,15 @@
-"""The ways in which a table can hold a week. Each turns the cells of a row into the text of a week."""
+"""The columns of a table that hold a week, and how the cells of a row become the text of that week."""
 
 import re
 from collections.abc import Iterable
 from dataclasses import dataclass
+from functools import cached_property
+from itertools import chain
 
 from common.domain.week import DAYS
+from user_service.contrib.bulk.hours import parse_hours
+from user_service.contrib.bulk.readers import hour_values as values
 from user_service.contrib.bulk.readers.columns import Column
-from user_service.contrib.bulk.readers.hour_values import has_date, is_day_off, parse_weekdays, translate_days
 
 # The columns with the times of a day: one with ranges, or a start and an end.
 Times = tuple[Column, ...]
@@ -16,62 +19,68 @@ _RANGE_SEPARATOR = re.compile(r"(?<=[\dm]) ?[/+|] ?(?=\d)", re.IGNORECASE)
 
 
 @dataclass(frozen=True)
-class WeekColumn:
-    """The week is in one cell."""
+class WeekLayout:
+    """Columns of times by their days: those in their header, the column that has them, or "" if the cells do."""
 
-    column: Column
+    times_by_days: dict[str | Column, list[Times]]
+
+    @cached_property
+    def day_columns(self) -> list[Column]:
+        return [days for days in self.times_by_days if isinstance(days, Column)]
+
+    @cached_property
+    def columns(self) -> list[Column]:
+        return self.day_columns + [column for times in chain(*self.times_by_days.values()) for column in times]
+
+    @cached_property
+    def is_one_cell(self) -> bool:
+        return len(self.columns) == 1 and "" in self.times_by_days
 
     @property
-    def columns(self) -> list[Column]:
-        return [self.column]
+    def has_any_hours(self) -> bool:
+        return any(map(self.has_hours, self.columns[0].sample))
+
+    def has_hours(self, cells: list[str]) -> bool:
+        """Equal numbers below a start and an end are counts."""
+        all_times = chain(*self.times_by_days.values())
+        return any(values.has_range("-".join(dict.fromkeys(cells[c.index] for c in times))) for times in all_times)
+
+    def may_be_shift(self, cells: list[str]) -> bool:
+        return self.has_hours(cells) or any(values.find_weekdays(cells[days.index]) for days in self.day_columns)
+
+    def is_valid(self, cells: list[str]) -> bool:
+        try:
+            return bool(parse_hours(self.build_text(cells)))
+        except ValueError:
+            return False
+
+    def needs_24_hour_clock(self, cells: list[str]) -> bool:
+        """Return whether a row is valid only if a time such as 6:00 means 06:00."""
+        padded = [re.sub(r"^(?=\d:\d\d$)", "0", cell) for cell in cells]
+        return not self.is_valid(cells) and self.is_valid(padded)
 
     def build_text(self, cells: list[str]) -> str:
-        return translate_days(cells[self.column.index])
+        """An empty cell adds nothing, so that another row of the person can fill that day. Raise ValueError."""
+        if self.is_one_cell:
+            return values.translate_days(cells[self.columns[0].index])
+        entries = []
+        for key, all_times in self.times_by_days.items():
+            times = _join_times(all_times, cells)
+            days = key if isinstance(key, str) else _parse_days(cells[key.index], times)
+            if times and not (days or values.has_days_with_times(times)):
+                raise ValueError(f"{times!r} has no day. Write a weekday in its header, or in a column of days.")
+            if times:
+                entries.append(f"{days} {times}")
+        is_all_off = entries and not self.day_columns and all(entry.endswith(" off") for entry in entries)
+        return _WHOLE_WEEK_OFF if is_all_off else "; ".join(entries)
 
 
-@dataclass(frozen=True)
-class DayColumns:
-    """Each day, or each range of days, has its own columns."""
-
-    times_by_days: dict[str, list[Times]]
-
-    @property
-    def columns(self) -> list[Column]:
-        return [column for all_times in self.times_by_days.values() for times in all_times for column in times]
-
-    def build_text(self, cells: list[str]) -> str:
-        """An empty cell adds nothing, so that another row of the person can fill that day."""
-        texts = {days: _join_times(all_times, cells) for days, all_times in self.times_by_days.items()}
-        if set(texts.values()) - {""} == {"off"}:
-            return _WHOLE_WEEK_OFF
-        return "; ".join(f"{days} {text}" for days, text in texts.items() if text)
-
-
-@dataclass(frozen=True)
-class ShiftColumns:
-    """One column names the days of a row, and others have their times."""
-
-    days: Column
-    all_times: list[Times]
-
-    @property
-    def columns(self) -> list[Column]:
-        return [self.days, *(column for times in self.all_times for column in times)]
-
-    def build_text(self, cells: list[str]) -> str:
-        """One day without times adds nothing. Raise ValueError with a message for the user."""
-        cell, times = cells[self.days.index], _join_times(self.all_times, cells)
-        if has_date(cell):
-            raise ValueError(f"{cell!r} is a date, but these hours apply to every week. Write a weekday, such as Mon.")
-        days = parse_weekdays(cell)
-        if times and not days:
-            raise ValueError(f"{times!r} has no day. Fill in the column {self.days.header.text!r}.")
-        if "," in days and not times:
-            raise ValueError(f"{cell!r} has no times. Write its times or 'off' beside it.")
-        return f"{days} {times}" if times else ""
-
-
-WeekLayout = WeekColumn | DayColumns | ShiftColumns
+def _parse_days(cell: str, times: str) -> str:
+    if values.has_date(cell):
+        raise ValueError(f"{cell!r} is a date, but these hours apply to every week. Write a weekday, such as Mon.")
+    if "," in (days := values.parse_weekdays(cell)) and not times:
+        raise ValueError(f"{cell!r} has no times. Write its times or 'off' beside it.")
+    return days
 
 
 def _join_times(all_times: Iterable[Times], cells: list[str]) -> str:
@@ -79,11 +88,12 @@ def _join_times(all_times: Iterable[Times], cells: list[str]) -> str:
     ranges = []
     is_off = False
     for times in all_times:
-        values = [value for column in times if (value := cells[column.index])]
-        if all(map(is_day_off, values)):
-            is_off |= bool(values)
-        elif len(values) < len(times):
-            raise ValueError(f"A shift needs a start and an end, but has only {values[0]!r}.")
+        texts = [text for column in times if (text := cells[column.index])]
+        if all(map(values.is_day_off, texts)):
+            is_off |= bool(texts)
+        elif len(texts) < len(times):
+            raise ValueError(f"A shift needs a start and an end, but has only {texts[0]!r}.")
         else:
-            ranges.append(_RANGE_SEPARATOR.sub(", ", "-".join(values)))
+            is_merged = len(texts) > 1 and texts[0] == texts[1] and values.has_range(texts[0])
+            ranges.append(_RANGE_SEPARATOR.sub(", ", texts[0] if is_merged else "-".join(texts)))
     return ", ".join(ranges) or ("off" if is_off else "")

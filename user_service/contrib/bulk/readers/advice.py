@@ -1,0 +1,99 @@
+"""Messages about the columns of a table. They name options that the user can paste."""
+
+import shlex
+from collections.abc import Sequence
+
+from user_service.contrib.bulk.models import ColumnChoices
+from user_service.contrib.bulk.readers.columns import Column, Name, find_by_header
+from user_service.contrib.bulk.readers.hour_values import has_range, is_clock_time
+from user_service.contrib.bulk.readers.week_columns import WeekFinder
+from user_service.contrib.bulk.readers.week_layouts import WeekLayout
+
+NO_COLUMN = "none"
+FILL_DOWN = "If hours without a name and an email belong to the person above them, pass --fill-down."
+CLOCK = "If the workbook's times are on the 24-hour clock, so that 1:00 is at night, pass --24-hour."
+ABSENCES = (
+    "This seems to be a list of absences, which this command does not store. Follow the recipe Absences in "
+    "common/api/recipes/README.md. To create or update its people as users instead, pass --email-column."
+)
+LOST_DAY = (
+    "The hours in column {number}, {header!r}, would be lost. Give it a header such as Tuesday or Mon end. "
+    "To leave it out, pass --availability-column for each other column of hours, or --availability-column none."
+)
+_MAX_SAMPLE_LENGTH = 40
+_MAX_CANDIDATES = 10  # for each option
+
+
+def format_people(columns: list[Column], emails: list[Column], names: list[Name]) -> list[str]:
+    lines = ["Choose the columns with these options. Repeat --name-column for the parts of a name, in their order."]
+    name_columns = [column for name in names for column in name.columns]
+    for field, candidates in (("email", emails), ("name", name_columns)):
+        lines += [_format_option(columns, field, [column]) for column in (candidates or columns)[:_MAX_CANDIDATES]]
+    return lines
+
+
+def format_doubts(week: WeekLayout, others: list[Column], title: str) -> list[str]:
+    return [
+        f"The hours in {_format_headers(week.columns)} may not be free time in every week. The table also has:",
+        *([f"  above the header: {title[:200]!r}"] if title else []),
+        *(f"  {_format_headers([column])}: {_format_values(column, 4)}" for column in others),
+        "Remove any rows that are not free time, and put quotes around a week that is cut at a separator.",
+    ]
+
+
+def format_no_hours(others: list[Column], finder: WeekFinder, options: list[str]) -> str:
+    lines = ["No hours were imported."] if others else []
+    with_times = [each for each in others if any(has_range(cell) or is_clock_time(cell) for cell in each.values)]
+    if with_times and not finder.layouts:
+        lines.append(
+            f"If the times in {_format_headers(with_times)} are weekly free time, add their days: in the cells "
+            "(Mon-Fri 9-17), as headers (Mon, or Mon start and Mon end), or in a column Day."
+        )
+    return "\n".join(lines + options)
+
+
+def format_options(
+    columns: list[Column], own: list[Column], finder: WeekFinder, zones: list[Column], choices: ColumnChoices
+) -> list[str]:
+    """Return all options that an import of hours may still need. `own` are the columns of the name and the email."""
+    lines = []
+    layouts = [layout for layout in finder.layouts[:_MAX_CANDIDATES] if not finder.find_lost_day(layout)]
+    if layouts and not choices.availability:
+        lines.append("If the hours are weekly free time, choose one line:")
+        for layout in layouts:
+            chosen = layout.columns[:1] if finder.choose(layout.columns[:1]) == layout else layout.columns
+            lines.append(_format_option(columns, "availability", chosen, layout.columns))
+        lines.append(f"  {f'--availability-column {NO_COLUMN}':<44} to import no hours")
+    if zones:
+        lines.append("If one of these columns has the users' own time zones, choose it:")
+        lines += [_format_option(columns, "timezone", [column]) for column in zones[:_MAX_CANDIDATES]]
+        lines.append(f"  {f'--timezone-column {NO_COLUMN}':<44} to import no time zones")
+    if lines and layouts:
+        lines.append("If the file gives no time zone for a new user, pass --timezone.")
+        if not choices.fill_down and has_open_shifts(layouts[0], own):
+            lines.append(FILL_DOWN)
+        if choices.sheet and not choices.is_24_hour and any(map(layouts[0].needs_24_hour_clock, columns[0].sample)):
+            lines.append(CLOCK)
+    return lines
+
+
+def has_open_shifts(week: WeekLayout, own: list[Column]) -> bool:
+    return any(week.has_hours(row) for row in week.columns[0].sample if not any(row[each.index] for each in own))
+
+
+def _format_option(columns: list[Column], field: str, chosen: list[Column], read: Sequence[Column] = ()) -> str:
+    options = []
+    for column in chosen:
+        text = column.header.text
+        is_usable = text.isprintable() and text[:1].isalpha() and len(find_by_header(columns, text)) == 1
+        options.append(f"--{field}-column {shlex.quote(text) if is_usable else column.index + 1}")
+    return f"  {' '.join(options):<44} for {_format_headers(read) if read[1:] else _format_values(chosen[0], 1)}"
+
+
+def _format_headers(columns: Sequence[Column]) -> str:
+    return ", ".join(" ".join(column.header.text.split()) or str(column.index + 1) for column in columns)
+
+
+def _format_values(column: Column, count: int) -> str:
+    values = sorted(dict.fromkeys(column.values or [""]), key=has_range, reverse=True)
+    return ", ".join(repr(value[:_MAX_SAMPLE_LENGTH]) for value in values[:count])
