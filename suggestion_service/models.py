@@ -92,6 +92,7 @@ class SeriesSummary:
         first_meeting: Its end includes the slack. Of the pools, it has only the members who can attend every meeting.
         until: The date of the last occurrence, even if that is skipped.
         complete_count: How many meetings all required attendees can attend.
+        has_optional_absences: Whether an optional attendee misses a meeting.
         absences_count: The sum of all attendees' absences.
         absences: The dates that each attendee misses, by email. Empty with names=false.
         skipped_absences: The same for the skipped dates.
@@ -104,6 +105,7 @@ class SeriesSummary:
     meetings_count: int
     complete_count: int
     skipped: list[date]
+    has_optional_absences: bool
     absences_count: int
     absences: Mapping[str, list[date]]
     skipped_absences: Mapping[str, list[date]]

@@ -34,7 +34,7 @@ class _Candidate(NamedTuple):
 
 
 class _Absences(NamedTuple):
-    """How often the required attendees miss a series.
+    """How often some attendees, either the required or the optional ones, miss a series.
 
     Attributes:
         squared_shares: The sum of each one's squared share of missed occurrences.
@@ -45,31 +45,29 @@ class _Absences(NamedTuple):
     never_present: int
 
 
-class _AttendanceRank(NamedTuple):
-    """The main criteria for a series, in order of importance. Lower is better.
-
-    Absences are squared for each attendee, so that one attendee does not miss most meetings for the sake of the others.
+class _Finalist(NamedTuple):
+    """A series that no other on its day beats in attendance so far.
 
     Attributes:
-        required_absences: The root mean square of the share of occurrences that each required attendee misses, from
-            0 to _ABSENCE_LEVELS. It leaves out as many attendees as never come to the best attended series, because
-            their absence would dwarf the differences among the others.
-        mean_if_needed: The average number of attendees per occurrence for whom the time is only "if needed".
+        absence_levels: Those of the required attendees, and then those of the optional ones. See `_keep_best_attended`.
     """
 
-    required_absences: int
-    mean_if_needed: float
+    candidate: _Candidate
+    series: SeriesSuggestion
+    absence_levels: tuple[int, ...] = ()
 
 
 class _Rank(NamedTuple):
     """All criteria for a series, in order of importance. Lower is better.
 
     Attributes:
+        mean_if_needed: The average number of attendees per occurrence for whom the time is only "if needed".
         inconvenient_minutes: The average minutes per occurrence outside the workday, in the worst affected time zone.
         all_absences: The sum of each attendee's squared share of missed occurrences, optional attendees included.
     """
 
-    attendance: _AttendanceRank
+    absence_levels: tuple[int, ...]
+    mean_if_needed: float
     inconvenient_minutes: float
     all_absences: float
     first_start: int
@@ -86,31 +84,58 @@ def find_series(common_time: CommonTime, criteria: Criteria) -> list[SeriesSugge
     ]
     evaluator = _SeriesEvaluator(common_time, criteria.duration, occurrences)
 
-    possible = [
-        (candidate, series, evaluator.count_absences(series))
+    finalists = [
+        _Finalist(candidate, series)
         for candidate in yield_often(candidates)
         if (series := evaluator.build_series(candidate.starts))
     ]
-    if not possible:
+    if not finalists:
         return []
-    fewest_absences = min(absences for _, _, absences in possible)
+    finalists = _keep_best_attended(finalists, evaluator, evaluator.required)
+    if evaluator.optional:
+        finalists = _keep_best_attended(finalists, evaluator, evaluator.optional)
 
-    best_ranks: dict[int, _Rank] = {}
-    best_series: dict[int, SeriesSuggestion] = {}
-    for (cycle_day, starts), series, absences in yield_often(possible):
-        best_rank = best_ranks.get(cycle_day)
-        attendance_rank = evaluator.rank_attendance(series, absences, left_out=fewest_absences.never_present)
-        if best_rank and attendance_rank > best_rank.attendance:
-            continue  # saves computing the rest of the rank
-        rank = evaluator.rank(series, attendance_rank, first_start=starts[0])
-        if best_rank is None or rank < best_rank:
-            best_ranks[cycle_day], best_series[cycle_day] = rank, series
-
-    best_days = sorted(best_ranks, key=best_ranks.__getitem__)[: criteria.limit]
-    selected = [best_series[cycle_day] for cycle_day in best_days]
+    best_by_day: dict[int, SeriesSuggestion] = {}
+    ranks = [evaluator.rank(finalist) for finalist in yield_often(finalists)]
+    for _, finalist in sorted(zip(ranks, finalists, strict=True)):
+        best_by_day.setdefault(finalist.candidate.cycle_day, finalist.series)
+    selected = list(best_by_day.values())
+    # A quorum of one lets attendees miss dates, not the whole series. A higher quorum states who is enough, and the
+    # participants of an event are not required.
+    if common_time.query.quorum == 1 and not common_time.query.event:
+        selected = _omit_less_complete(selected, evaluator)
+    selected = selected[: criteria.limit]
     if criteria.as_ranges:
         return _extend_to_ranges(selected, _RangeFinder(evaluator, criteria, window))
     return selected
+
+
+def _keep_best_attended(finalists: Sequence[_Finalist], evaluator: "_SeriesEvaluator", members: int) -> list[_Finalist]:
+    """Return those series of each day that these attendees miss least, with their level of absences appended.
+
+    The level is the root mean square of the share of occurrences that each attendee misses, from 0 to _ABSENCE_LEVELS.
+    Squares keep one attendee from missing most meetings for the sake of the others. It leaves out as many attendees as
+    never come to the best attended series, because their absence would dwarf the differences among the others.
+    """
+    absences = [evaluator.count_absences(finalist.series, members) for finalist in yield_often(finalists)]
+    left_out = min(absences).never_present
+    counted = max(1, members.bit_count() - left_out)
+    levels = [isqrt(int(_ABSENCE_LEVELS**2 * (squared_shares - left_out) / counted)) for squared_shares, _ in absences]
+    best_levels: dict[int, int] = {}
+    for finalist, level in zip(finalists, levels, strict=True):
+        day = finalist.candidate.cycle_day
+        best_levels[day] = min(level, best_levels.get(day, level))
+    return [
+        finalist._replace(absence_levels=(*finalist.absence_levels, level))
+        for finalist, level in zip(finalists, levels, strict=True)
+        if level == best_levels[finalist.candidate.cycle_day]
+    ]
+
+
+def _omit_less_complete(ranked: Sequence[SeriesSuggestion], evaluator: "_SeriesEvaluator") -> list[SeriesSuggestion]:
+    """Omit each series to which more required attendees never come than to the first."""
+    counts = [evaluator.count_absences(series, evaluator.required).never_present for series in ranked]
+    return [series for series, count in zip(ranked, counts, strict=True) if count <= counts[0]]
 
 
 def _list_candidates(criteria: Criteria, window: Window) -> list[_Candidate]:
@@ -168,7 +193,8 @@ class _SeriesEvaluator:
     def __init__(self, common_time: CommonTime, duration: int, occurrences: Sequence[tuple[int, int]]) -> None:
         query, index = common_time.query, common_time.attendee_index
         self._everyone = index.everyone
-        self._required = index.to_bitmask(query.attendees) or index.everyone  # a query may have only pools
+        self.required = index.to_bitmask(query.attendees or query.pool_attendees)  # a query may have only pools
+        self.optional = index.to_bitmask(query.optional_attendees)
         self._not_in_pools = index.everyone & ~index.to_bitmask(query.pool_attendees)
         self._pools = [Quorum(index.to_bitmask(pool.attendees), pool.min_attendees) for pool in query.pools]
 
@@ -202,26 +228,27 @@ class _SeriesEvaluator:
         """Return how many attendees can attend the occurrence at `start` only if needed."""
         return (self.attendance[start].present & ~self._preferred[start].present).bit_count()
 
-    def count_absences(self, series: SeriesSuggestion) -> _Absences:
-        absent_sets = [absent & self._required for absent in self._list_absent(series)]
+    def count_absences(self, series: SeriesSuggestion, members: int) -> _Absences:
+        absent_sets = [absent & members for absent in self._list_absent(series)]
         squared_shares = Fraction(_sum_squared_absences(absent_sets), len(absent_sets) ** 2)
         return _Absences(squared_shares, never_present=reduce(and_, absent_sets).bit_count())
 
-    def rank_attendance(self, series: SeriesSuggestion, absences: _Absences, left_out: int) -> _AttendanceRank:
-        count = len(series.meetings) + len(series.skipped)
-        mean_square = (absences.squared_shares - left_out) / (self._required.bit_count() - left_out)
-        required_absences = isqrt(int(_ABSENCE_LEVELS**2 * mean_square))
+    def rank(self, finalist: _Finalist) -> _Rank:
+        candidate, series, absence_levels = finalist
+        count = len(candidate.starts)
         if_needed = sum(self.count_if_needed(meeting.start) for meeting in series.meetings)
-        return _AttendanceRank(required_absences, if_needed / count)
-
-    def rank(self, series: SeriesSuggestion, attendance_rank: _AttendanceRank, first_start: int) -> _Rank:
-        count = len(series.meetings) + len(series.skipped)
         inconvenient_minutes = max(
             self._sum_inconvenience(series.meetings, utc_offsets, members)
             for utc_offsets, members in self._attendees_by_offsets.items()
         )
         all_absences = _sum_squared_absences(self._list_absent(series))
-        return _Rank(attendance_rank, inconvenient_minutes / count, all_absences / count**2, first_start)
+        return _Rank(
+            absence_levels,
+            if_needed / count,
+            inconvenient_minutes / count,
+            all_absences / count**2,
+            candidate.starts[0],
+        )
 
     def _list_absent(self, series: SeriesSuggestion) -> list[int]:
         """Return the set of absent attendees for each occurrence.

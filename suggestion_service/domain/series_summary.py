@@ -13,7 +13,7 @@ from suggestion_service.models import SeriesSuggestion, SeriesSummary
 def summarize_series(series: SeriesSuggestion, common_time: CommonTime) -> SeriesSummary:
     query, index, meetings = common_time.query, common_time.attendee_index, series.meetings
     tz = query.window.tz
-    required = index.to_bitmask(query.attendees)
+    required, optional = index.to_bitmask(query.attendees), index.to_bitmask(query.optional_attendees)
     absent_sets = [index.everyone & ~meeting.present for meeting in meetings]
     first = meetings[0]
     return SeriesSummary(
@@ -24,6 +24,7 @@ def summarize_series(series: SeriesSuggestion, common_time: CommonTime) -> Serie
         meetings_count=len(meetings),
         complete_count=sum(not absent & required for absent in absent_sets),
         skipped=[_get_date(occurrence, tz) for occurrence in series.skipped],
+        has_optional_absences=any(absent & optional for absent in absent_sets),
         absences_count=sum(absent.bit_count() for absent in absent_sets),
         absences=_list_absences(meetings, index, tz) if query.include_names else {},
         skipped_absences=_list_absences(series.skipped, index, tz) if query.include_names else {},

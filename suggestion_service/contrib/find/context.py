@@ -271,7 +271,7 @@ def _build_series(
     return {
         "schedule": formatting.format_series_schedule(series, repeat, tz),
         "starts": [build_option(minute) for minute in starts],
-        "attendance": formatting.format_series_attendance(series, query.optional_attendees),
+        "attendance": formatting.format_series_attendance(series),
         "is_complete": series.complete_count == series.meetings_count,
         "absences": [_build_absence(form, query, series, absentee) for absentee in absentees],
         "skipped": _build_date_links(form, query, series.skipped),

@@ -5,6 +5,7 @@ from collections.abc import Sequence
 from datetime import date, datetime, timedelta
 from fractions import Fraction
 from math import floor, sqrt
+from operator import itemgetter
 from zoneinfo import ZoneInfo
 
 import pytest
@@ -107,11 +108,12 @@ def search(
         possible.append((Fraction(squares, count**2), never_present, key, rank))
     _, left_out = min((item[:2] for item in possible), default=(0, 0))
     ranked = defaultdict(list)
-    for squared_shares, _, key, rank in possible:
+    for squared_shares, never_present, key, rank in possible:
         share = floor(50 * sqrt((squared_shares - left_out) / (len(attendees) - left_out)) + 1e-9)
-        ranked[key].append((share, *rank))
-    best = sorted(min(item, key=lambda rank: (*rank[:3], rank[4])) for item in ranked.values())
-    return sorted(rank[3] for rank in best)
+        ranked[key].append((share, *rank, never_present))
+    order = itemgetter(0, 1, 2, 4)
+    best = sorted((min(item, key=order) for item in ranked.values()), key=order)
+    return sorted(rank[3] for rank in best if quorum > 1 or rank[5] <= best[0][5])
 
 
 @pytest.mark.long

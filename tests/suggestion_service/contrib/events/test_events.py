@@ -130,3 +130,16 @@ def test_quorum_does_not_replace_a_required_participant(
 
 def test_blockers_depend_on_the_duration_of_the_event(client: APIClient, trio: dict[str, str]) -> None:
     assert client.get("/suggestions", {"event": trio["id"]}).json()["blockers"] == ["Cleo"]
+
+
+def test_poll_lists_series_that_a_participant_cannot_attend(users, suggest):
+    hours = {"start": "09:00", "end": "10:00"}
+    poll = {"title": "Choir", "timezone": "UTC", "weekdays": ["monday", "tuesday"], **hours}
+    event = requests.post(f"{users.url}/events", json=poll, timeout=30).json()["id"]
+    for name, days in {"Ann": ["monday", "tuesday"], "Bob": ["monday"]}.items():
+        answer = {"intervals": [{"day": day, **hours} for day in days]}
+        requests.put(f"{users.url}/events/{event}/people/{name}", json=answer, timeout=30).raise_for_status()
+
+    result = suggest(event=event, repeat="weekly", limit=7)
+
+    assert [series["missing"] for series in result["suggestions"]] == [[], ["Bob"]]
