@@ -63,6 +63,7 @@ class Group:
         unset: The emails of attendees who have never stored their weekly availability.
         calendars: The sync status of attendees who have calendars or reservations, by email.
         names: Display names by email, for small groups only.
+        ignores_api_series: Whether the query's `booking` is an API series, so that none of its dates is busy.
         event: None unless the attendees are the participants of an event.
     """
 
@@ -70,4 +71,5 @@ class Group:
     unset: list[str]
     calendars: dict[str, CalendarSyncStatus]
     names: dict[str, str]
+    ignores_api_series: bool = False
     event: EventConstraints | None = None

@@ -314,10 +314,16 @@ def _get_date_range(start: int, end: int) -> tuple[str, str]:
 
 
 class AvailabilityBatch(NamedTuple):
-    """The result of looking up many users. `unknown` has the emails of unknown and of hidden users."""
+    """The result of looking up many users.
+
+    Attributes:
+        unknown: The emails of unknown and of hidden users.
+        ignores_api_series: Whether the busy time leaves out all dates of a series that was booked through the API.
+    """
 
     availabilities: Sequence[Availability]
     unknown: Sequence[str]
+    ignores_api_series: bool = False
 
 
 class Override(NamedTuple):

@@ -87,8 +87,9 @@ def test_meeting_is_offered_if_it_can_be_booked(users: Any, availability: Any, s
     chosen = [(datetime.fromisoformat(item) - EPOCH) // MINUTE for item in offered]
     for begin in random.sample(begins, 8) + random.sample(chosen, min(len(chosen), 4)):
         time = {"start": format_rfc3339(begin, BERLIN), "end": format_rfc3339(begin + minutes, BERLIN)}
-        name = random.choice(["own", "new"]) if "booking" in common else "new"
-        booked = office.book(name, time, ATTENDEES, **common)
+        is_moved = "booking" in common and "repeat" not in office.own  # the dates of a series stay busy
+        name = random.choice(["own", "new"]) if is_moved else "new"
+        booked = office.book(name, time, ATTENDEES, **(common if is_moved else {"buffer": common["buffer"]}))
         assert booked.ok == (time["start"] in offered), (time, booked.text)
         office.undo_booking(name)
 
