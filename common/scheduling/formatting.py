@@ -1,5 +1,6 @@
 """Query results as text, for pages and management commands."""
 
+from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
 from datetime import datetime
 from typing import NamedTuple
@@ -85,10 +86,16 @@ def to_datetime(minute: int, tz: ZoneInfo) -> datetime:
 
 
 def get_display_names(emails: Iterable[str], names: Mapping[str, str]) -> dict[str, str]:
-    """Return display names by email, sorted by name. An attendee who is not in `names` is shown by email."""
+    """Return display names by email, sorted by name. An attendee who is not in `names` is shown by email.
+
+    A name that several users in `names` have is followed by the email, such as `Ben (ben@example.org)`.
+    """
     display_names = {email: names.get(email, email) for email in emails}
     if not names:
         return display_names
+    if len(set(names.values())) < len(names):
+        counts = Counter(names.values())
+        display_names |= {email: f"{name} ({email})" for email, name in display_names.items() if counts[name] > 1}
     return dict(sorted(display_names.items(), key=lambda item: group.name_sort_key(item[1].casefold())))
 
 

@@ -1,6 +1,7 @@
 """The page Find a time."""
 
 import re
+from collections.abc import Iterator
 from urllib.parse import parse_qs, urlsplit
 
 import pytest
@@ -126,3 +127,42 @@ def test_unsynced_calendar_is_mentioned(find_url: str, system: System, open_page
         page = open_page(f"{page_url}?attendees={ANN}&attendees={BOB}&{WEEK}", **PHONE)
         expect(page.get_by_text("A calendar of Ann has not been read, so none of their time is free.")).to_be_visible()
         assert_accessible(page)
+
+
+@pytest.fixture
+def bens(system: System) -> Iterator[list[str]]:
+    """The emails of two users named Ben. Only the first is free on Mondays."""
+    days = {"ben.kim@example.org": "monday", "ben.lee@example.org": "tuesday"}
+    for email, day in days.items():
+        week = {"intervals": [{"day": day, "start": "09:00", "end": "12:00"}]}
+        user = {"email": email, "name": "Ben", "timezone": "Europe/Berlin", "availability": week}
+        requests.post(f"{system.users}/users", json=user, timeout=30).raise_for_status()
+    yield list(days)
+    for email in days:
+        requests.delete(f"{system.users}/users/{email}", timeout=30)
+
+
+def test_users_with_the_same_name_are_told_apart(find_url: str, bens: list[str], open_page: OpenPage) -> None:
+    search = f"{find_url}?attendees={ANN},{','.join(bens)}&{WEEK}"
+
+    page = open_page(f"{search}&min_attendees=2", **PHONE)
+
+    expect(page.locator(".people")).to_have_text("Ann, Ben (ben.kim@example.org) and Ben (ben.lee@example.org)")
+    expect(page.locator(".meetings .some").first).to_have_text("2 of 3 can come. Missing: Ben (ben.lee@example.org)")
+    page.goto(search)
+    expect(page.locator(".notice li b")).to_have_text("Ben (ben.lee@example.org)")
+    expect(page.get_by_role("link", name="Without Ben (ben.lee@example.org)")).to_be_visible()
+
+
+@pytest.mark.parametrize(
+    ("window", "period"),
+    [
+        ("start=2030-01-07&last_day=2030-01-07", "Mon 7 Jan 2030"),
+        ("start=2030-01-07T09:30&last_day=2030-01-07", "Mon 7 Jan 2030, from 09:30"),
+        ("start=2030-01-07&end=2030-01-07T12:00", "Mon 7 Jan 2030, 00:00 – 12:00"),
+    ],
+)
+def test_search_of_one_day_names_its_period(find_url: str, open_page: OpenPage, window: str, period: str) -> None:
+    page = open_page(f"{find_url}?attendees={ANN},{BOB}&{window}&timezone=Europe/Berlin")
+
+    expect(page.get_by_label("Answer").locator("p").first).to_have_text(f"1 hour · {period} · Europe/Berlin")

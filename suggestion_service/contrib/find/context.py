@@ -13,6 +13,7 @@ from common.domain import timezones
 from common.domain.group import Segment
 from common.domain.recurrence import is_series_date
 from common.domain.timezones import format_rfc3339, to_local
+from common.domain.window import Window
 from common.scheduling.formatting import (
     format_attendees,
     format_blockers,
@@ -93,9 +94,7 @@ def build_result_context(form: FindForm, suggestions: Suggestions, visitor: Visi
         "optional": format_attendees(query.optional_attendees, names),
         "timezone_name": window.tz.key,
         "visitor_timezone": visitor.timezone,
-        "start": to_local(window.start, window.tz),
-        "end": to_local(window.end, window.tz),
-        "last_day": to_local(window.end - 1, window.tz),
+        "period": "" if window.is_empty else _format_period(window),
         "ranges": [item for item in ranges if item["starts"]],
         "series_list": [item for item in series_list if item["starts"]],
         "has_only_current_time": bool(found) and not any(item["starts"] for item in found),
@@ -114,6 +113,21 @@ def build_result_context(form: FindForm, suggestions: Suggestions, visitor: Visi
     }
 
 
+def _format_period(window: Window) -> str:
+    """Return the days of a search, such as `Mon 7 Jan – Sun 13 Jan 2030`. Only a part of one day has times."""
+    start, end, last = (to_local(minute, window.tz) for minute in (window.start, window.end, window.end - 1))
+    last_day = f"{format_day(last)} {last.year}"
+    if start.year != last.year:
+        return f"{format_day(start)} {start.year} – {last_day}"
+    if start.date() != last.date():
+        return f"{format_day(start)} – {last_day}"
+    if window.get_bounds() == timezones.get_day_bounds(start.date(), window.tz):
+        return last_day
+    if end.date() != start.date():
+        return gettext("%(day)s, from %(time)s") % {"day": last_day, "time": format_time_of_day(start)}
+    return f"{last_day}, {format_time_of_day(start)} – {format_time_of_day(end)}"
+
+
 def _build_summary(form: FindForm, query: ResolvedQuery) -> MeetingSummary | None:
     """Return the booking that is being rescheduled, as the URL describes it."""
     if form.current_slot is None:
@@ -128,8 +142,8 @@ def _build_summary(form: FindForm, query: ResolvedQuery) -> MeetingSummary | Non
 
 
 def _build_default_title(common_time: CommonTime, visitor: Visitor) -> str:
-    display_names = get_display_names(common_time.query.all_attendees, common_time.names)
-    other_names = [name for email, name in display_names.items() if email != visitor.email]
+    sorted_emails = get_display_names(common_time.query.all_attendees, common_time.names)
+    other_names = [common_time.names.get(email, email) for email in sorted_emails if email != visitor.email]
     return formatting.format_title(other_names or ["me"])
 
 
