@@ -100,7 +100,7 @@ class ElapsedTime(NamedTuple):
     """What was cut from a window that has begun. The start times of a meeting still count from there.
 
     Attributes:
-        start: The requested start of the window.
+        start: The requested start of the window or, if that was over a week ago, whole days later.
         segments: The past part of the common time that is running now. Empty if none is.
     """
 

@@ -66,6 +66,12 @@ def test_only_past_starts_are_dropped(search, store_user, hours, params, expecte
     assert list_times(search(ann, **TODAY | params)) == expected
 
 
+def test_starts_count_from_a_window_that_began_long_ago(search, store_user):
+    result = search(store_user("ann", *ALWAYS), start="2029-11-01T09:40Z", end="2030-01-08", limit=2)
+
+    assert list_times(result) == "18:40 19:40"
+
+
 def test_query_without_start_begins_at_the_next_full_hour(search, store_user):
     result = search(store_user("ann", "monday 18:30-21"), end="2030-01-08")
 
