@@ -88,7 +88,7 @@ def test_open_page_follows_her_reservations(system, users, dora, token, open_dev
     requests.put(booking, json={"title": "Interview", "attendees": [dora], **slot}, timeout=30).raise_for_status()
 
     def wait_for_notice(words):
-        script = "document.getElementById('reservations')?.textContent ?? 'none'"
+        script = "document.querySelector('#reservations, #left-out')?.textContent ?? 'none'"
         laptop.evaluate(SWITCH_TAB)
         eventually(lambda: words in laptop.evaluate(script), f"the notice: {words}")
 
@@ -97,7 +97,10 @@ def test_open_page_follows_her_reservations(system, users, dora, token, open_dev
     requests.delete(booking, timeout=30).raise_for_status()  # the poll keeps its ETag
     wait_for_notice("none")
     event.call("PUT", "/slot", **build_slot("10:00", "11:00"), if_free=False)
-    wait_for_notice("doesn’t reserve")
+    wait_for_notice("without you")
+    laptop.click(button("I can come"))
+    laptop.wait_for("//a[normalize-space()='Add to my calendar']")
+    assert event.hours("Dora") == ["09:00-11:00"]
 
 
 def test_organizer_renames_her_answer_and_gets_no_grid(system, users, dora, token, open_device):

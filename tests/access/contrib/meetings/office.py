@@ -253,9 +253,24 @@ class Office:
         response = self.api_request("GET", f"/users/{quote(self.emails[name])}/bookings/secret?format=ics")
         return self._filter_upcoming(expand(Calendar.from_ical(response.content)))
 
-    def read_file(self, path):
-        """Return the upcoming meetings in the file behind *Add to my calendar*."""
-        return self._filter_upcoming(expand(Calendar.from_ical(Client().get(f"{path}/calendar").content)))
+    def read_file(self, path, name=None):
+        """Return the upcoming meetings in the file behind *Add to my calendar*, for a user or for a stranger."""
+        response = (self.browsers[name] if name else Client()).get(f"{path}/calendar")
+        if name and response.status_code == 409:  # they attend no date
+            return set()
+        return self._filter_upcoming(expand(Calendar.from_ical(response.content)))
+
+    def read_left_out(self, name, path):
+        """Return the dates on which a poll's page tells a user that it takes place without them."""
+        page = self.browsers[name].get(path, headers={"Accept-Language": "en-GB"})
+        notice = re.search(r"takes place without you on (.*?)</p>", page.text)
+        days = re.findall(r"\d+ [A-Z]\w\w", notice[1]) if notice else []
+        return [datetime.strptime(f"{day} {END.year} Z", "%d %b %Y %z").date() for day in days]
+
+    def query_poll(self, path, start, end):
+        """Return when each participant is unavailable, by name."""
+        window = {"start": local(start).isoformat(), "end": local(end).isoformat(), "repeat": "weekly"}
+        return self.call("POST", "/events/query", {"event": path.rpartition("/")[2], **window}).json()["busy"]
 
     def read_busy(self, name):
         """Return the busy time that queries get for a user, from now on."""

@@ -3,17 +3,18 @@
 After each step, these invariants hold:
 
 1. The dates on which a person is expected are those on which they are busy, those in their calendar after replaying
-   their emails, and those that their feed, the meeting's file and `list_meetings` show.
+   their emails, and those that their feed, the meeting's file and `list_meetings` show. The poll's page names the dates
+   that they are left out of, and its queries do not list them as available then.
 2. Nobody is expected at two meetings at once, unless a caller forced it.
 3. A change that takes no busy person's time is not rejected, and a rejected change changes nothing.
 4. A decline holds while the meeting overlaps the declined time. A skipped week does not return unasked.
 5. A change sends each person one email for each of their calendar entries that it changes, and no other. Someone who
-   has unsubscribed gets none.
+   is left out of all dates gets one email. Someone who has unsubscribed gets none.
 6. All of this holds after `change_email`. After `delete_user`, no export, page or Redis key names the user.
 7. Whatever is done to a series is done to its moved dates. Each of them is a calendar entry of its own.
 
 In the poll, Ben uses his week. Cleo has marked all hours but one, which overrules her calendars but not her meetings.
-Either the poll needs both, or a quorum of one. Time that it does not reserve stays in a subscriber's emails.
+Either the poll needs both, or a quorum of one. A user is left out of the dates of which it reserves nothing.
 
 The reference model decides who is expected when, and so checks 3, 4 and 7.
 """
@@ -60,12 +61,9 @@ def has_marked_hours(kind, name):
     return (kind, name) == ("poll", "Cleo")
 
 
-def has_unmarked_time(kind, name, time):
-    return has_marked_hours(kind, name) and any(f"{local(minute):%A.%H}".lower() == UNMARKED for minute in time)
-
-
-def is_unmarked(kind, name, slot):
-    return all(has_unmarked_time(kind, name, [minute]) for minute in minutes(slot))
+def to_quarter(minute):
+    """Return the quarter of the week, as marks have it."""
+    return f"{local(minute):%A.%H}".lower(), minute % 60 // 15
 
 
 class MeetingMachine(RuleBasedStateMachine):
@@ -82,6 +80,8 @@ class MeetingMachine(RuleBasedStateMachine):
         self.sick = {name: set() for name in USERS}
         self.forced = set()  # the minutes at which a caller has booked someone anyway
         self.unreserved = {name: set() for name in USERS}  # minutes of the poll that it has not taken
+        self.added_marks = set()  # the quarters that *I can come* has marked for Cleo
+        self.told = {}  # for each user who is left out of all dates, the start of the meeting that they were told
         self.has_quorum = False
         self.renames = 0
 
@@ -129,9 +129,34 @@ class MeetingMachine(RuleBasedStateMachine):
         self.move_date(moved_period, destination, insists=True)
         self.move(kind, at, insists=False)
 
+    def has_unmarked_time(self, time):
+        return any(quarter[0] == UNMARKED and quarter not in self.added_marks for quarter in map(to_quarter, time))
+
+    def is_unmarked(self, kind, name, slot):
+        return has_marked_hours(kind, name) and all(self.has_unmarked_time([minute]) for minute in range(*slot, 15))
+
+    def get_left_out(self, name):
+        """Return the upcoming meetings of the poll that a user has not declined, and of which nothing is reserved."""
+        if name not in self.users or "poll" not in self.meetings:
+            return []
+        reserved = set().union(*self.get_reserved("poll", name))
+        return [slot for slot in self.meetings["poll"].slots(name) if not minutes(slot) & reserved]
+
+    def get_poll_conflicts(self, old, new, named=()):
+        """A meeting that gains time, or for which a user is named, is checked in all the time that they do not have."""
+        conflicts = {}
+        for name in new.invited:
+            had = set().union(*map(minutes, old.slots(name)))
+            reserved = set().union(*self.get_reserved("poll", name)) if name in self.users else had
+            for period in new.attended(name):
+                time = minutes(new.slot(period))
+                if (time - had or name in named) and old.is_busy(name, time - reserved, set()):
+                    conflicts.setdefault(name, set()).add(period)
+        return conflicts
+
     def get_reserved(self, kind, name):
         """Return the minutes that each meeting takes from a user."""
-        slots = [slot for slot in self.meetings[kind].slots(name) if not is_unmarked(kind, name, slot)]
+        slots = [slot for slot in self.meetings[kind].slots(name) if not self.is_unmarked(kind, name, slot)]
         return [minutes(slot) - (self.unreserved[name] if kind == "poll" else set()) for slot in slots]
 
     def get_other_meetings(self, kind, name):
@@ -145,7 +170,7 @@ class MeetingMachine(RuleBasedStateMachine):
                 return False
             others = self.get_other_meetings(kind, name) if name in self.users else set()
             if has_marked_hours(kind, name):
-                return has_unmarked_time(kind, name, time) or bool(others & time)
+                return self.has_unmarked_time(time) or bool(others & time)
             appointments = self.sick[name] | others
             return bool(appointments & (time | buffer_time) or set().union(*self.blocked[name].values()) & time)
 
@@ -396,7 +421,7 @@ class MeetingMachine(RuleBasedStateMachine):
 
     def is_blocked(self, old, new, names):
         """Return whether the poll needs one of these people on a date on which they are not free."""
-        conflicts = old.conflicts(new)
+        conflicts = self.get_poll_conflicts(old, new)
         for period in set().union(*(conflicts.get(name, ()) for name in names)):
             coming = [
                 name for name in new.invited if new.is_expected(name, period) and period not in conflicts.get(name, ())
@@ -405,19 +430,31 @@ class MeetingMachine(RuleBasedStateMachine):
                 return True
         return False
 
-    def expect_poll(self, old, new, *, is_forced, is_restoring=False):
+    def expect_poll(self, old, new, *, is_forced, is_restoring=False, named=()):
         """Unless Ann has forced it, the poll takes only time that it had, or has found free."""
+        before = self.get_all_entries("poll")
+        conflicts = self.get_poll_conflicts(old, new, named) if new else {}
         for name in self.users - {"Ann"} if new else ():
             had = set().union(*map(minutes, old.slots(name)))
             if is_forced and not is_restoring:
                 self.unreserved[name] = set()
                 self.forced |= set().union(*map(minutes, new.slots(name))) & self.get_other_meetings("poll", name)
                 continue
-            busy = set().union(*(minutes(new.slot(period)) for period in old.conflicts(new).get(name, ()))) - had
-            never_reserved = had - set().union(*self.get_reserved("poll", name))
-            self.unreserved[name] = never_reserved if is_forced else never_reserved | busy
+            reserved = set().union(*self.get_reserved("poll", name))
+            busy = set().union(*(minutes(new.slot(period)) for period in conflicts.get(name, ()))) - reserved
+            checked = set().union(*(time for time in map(minutes, new.slots(name)) if time - had or name in named))
+            self.unreserved[name] = had - reserved if is_forced else (had - reserved - checked) | busy
             self.forced |= busy if is_forced else set()
-        self.expect("poll", new)
+        self.expect("poll", new, before=before)
+
+    @rule(name=st.sampled_from(["Ben", "Cleo"]))
+    def name_in_if_free(self, name):
+        old = self.get_upcoming("poll")
+        if old and name in self.users - old.left:
+            response = self.office.put_slot(self.paths["poll"], old, if_free=[name])
+            is_rejected = name in self.get_poll_conflicts(old, old, [name])
+            assert response.status_code == (409 if is_rejected else 200), response.text
+            self.expect_poll(old, None if is_rejected else old, is_forced=False, named=[name])
 
     def force(self, model, conflicts):
         for period in set().union(*conflicts.values()):
@@ -444,7 +481,29 @@ class MeetingMachine(RuleBasedStateMachine):
             expected = self.as_undo(old, name).decline_if_busy(new)
             response = self.office.use_link(name, self.paths[kind], **{"rejoin" if has_left else "remove": name})
             assert response.status_code == (200 if expected else 409)
-            self.expect(kind, expected, reports=True)
+            before = self.get_all_entries(kind)
+            if expected and has_left and kind == "poll" and name in self.users:
+                self.unreserved[name] = set()
+                self.mark(name, [slot for slot in expected.slots(name) if self.is_unmarked(kind, name, slot)])
+            self.expect(kind, expected, reports=True, before=before)
+
+    @rule(name=st.sampled_from(["Ben", "Cleo"]))
+    def say_i_can_come(self, name):
+        model, left_out = self.get_link_holder("poll", name), self.get_left_out(name)
+        if not (model and left_out):
+            return
+        free = [slot for slot in left_out if not minutes(slot) & self.get_other_meetings("poll", name)]
+        before = self.get_all_entries("poll")
+        assert self.office.use_link(name, self.paths["poll"], attend=name).status_code == (200 if free else 409)
+        if free:
+            self.unreserved[name].update(*map(minutes, left_out))
+            self.unreserved[name].difference_update(*map(minutes, free))
+            self.mark(name, left_out)
+        self.expect("poll", model, before=before)
+
+    def mark(self, name, slots):
+        if has_marked_hours("poll", name):
+            self.added_marks.update(to_quarter(minute) for slot in slots for minute in minutes(slot))
 
     @rule(kind=kinds_with_pages, name=attendees, period=periods)
     def decline_or_accept_date(self, kind, name, period):
@@ -531,20 +590,26 @@ class MeetingMachine(RuleBasedStateMachine):
     def get_entries(self, kind, name):
         """Return the title and the slots of each entry that belongs in a person's calendar, unless it is over."""
         entries = self.meetings[kind].entries(name) if kind in self.meetings else {}
-        return {key: (self.titles[kind], slots) for key, slots in entries.items() if slots[-1][1] > self.office.now}
+        left_out = self.get_left_out(name) if kind == "poll" else []
+        attended = {key: [slot for slot in slots if slot not in left_out] for key, slots in entries.items()}
+        title, now = self.titles[kind], self.office.now
+        return {key: (title, slots) for key, slots in attended.items() if slots and slots[-1][1] > now}
+
+    def get_all_entries(self, kind):
+        return {name: self.get_entries(kind, name) for name in self.office.emails}
 
     def get_expected(self, kind, name):
         """Return the title and slot of each upcoming meeting in those entries."""
         entries = self.get_entries(kind, name).values()
         return {(title, slot) for title, slots in entries for slot in slots if slot[1] > self.office.now}
 
-    def expect(self, kind, new, *, title=None, reports=False):
+    def expect(self, kind, new, *, title=None, reports=False, before=None):
         """Record a change, or None for a rejected one. With `reports`, the organizer hears of it."""
         if new is None:
             self.check([])
             return
         silent = self.meetings.get(kind, new).unsubscribed | new.unsubscribed  # even their removal sends no email
-        before = {name: self.get_entries(kind, name) for name in self.office.emails.keys() - silent}
+        before = {name: each for name, each in (before or self.get_all_entries(kind)).items() if name not in silent}
         for name in USERS if kind == "poll" else ():
             self.unreserved[name] &= set().union(*map(minutes, new.slots(name)))
         self.meetings[kind], self.titles[kind] = new, title or self.titles[kind]
@@ -552,13 +617,38 @@ class MeetingMachine(RuleBasedStateMachine):
         for name, old_entries in before.items():
             entries = self.get_entries(kind, name)
             recipients.update(name for key in old_entries | entries if old_entries.get(key) != entries.get(key))
+        if kind == "poll":
+            recipients |= Counter(self.tell_left_out(before.keys()))
         self.check(recipients | Counter(["Ann"]) if reports else recipients)
+
+    def tell_left_out(self, names):
+        """Return who learns now that the poll takes place without them. A cancellation says that too."""
+        model, told = self.meetings["poll"], self.told
+        left_out = [name for name in names if self.get_left_out(name) and not self.get_entries("poll", name)]
+        self.told = dict.fromkeys(left_out, model.slot(0)[0])
+        return [name for name in left_out if told.get(name) != self.told[name]]
+
+    def check_poll(self):
+        """Queries, the page and the download agree with the reservations."""
+        office, path = self.office, self.paths["poll"]
+        model = self.get_upcoming("poll")
+        names = (self.users & model.invited) - model.left if model else ()
+        busy = office.query_poll(path, model.slot(model.upcoming[0])[0], model.meetings[-1][1]) if names else {}
+        for name in names:
+            left_out = self.get_left_out(name)
+            assert office.read_left_out(name, path) == [local(start).date() for start, _ in left_out]
+            assert office.read_file(path, name) == self.get_expected("poll", name)
+            for slot in model.slots(name):
+                is_available = not minutes(slot) & set().union(*map(minutes, busy[name]))
+                is_free = not model.is_busy(name, minutes(slot), set())
+                assert is_available == (is_free and slot not in left_out)
 
     def check(self, recipients):
         office = self.office
         assert Counter(email.name for email in office.receive()) == Counter(recipients)
         if self.get_upcoming("page"):
             assert office.read_file(self.paths["page"]) == self.get_expected("page", "Ann")
+        self.check_poll()
         for name in [*self.users, GUEST]:
             silent_kinds = [kind for kind, model in self.meetings.items() if name in model.unsubscribed]
             expected = {kind: self.get_expected(kind, name) for kind in self.titles}
@@ -657,3 +747,37 @@ def test_invariants_hold_for_each_way_in_which_a_poll_takes_time(open_office, ha
         machine.skip_or_restore("poll", 2, insists)
     machine.cancel("page")
     machine.book_in_browser("weekly", Time(0, 180, 30), 0)
+
+
+@pytest.mark.long
+def test_invariants_hold_for_each_way_in_which_a_user_is_left_out(open_office):
+    machine = MeetingMachine(open_office)
+    machine.set_quorum(True)
+    machine.book_in_browser("fortnightly", Time(0, 180, 60), 0)
+    poll = machine.build("poll", "weekly", Time(0, 180, 60), {"Ben", "Cleo", GUEST})
+    machine.office.put_slot(machine.paths["poll"], poll)
+    machine.meetings["poll"] = poll.cancel()
+    machine.expect_poll(poll.cancel(), poll, is_forced=False)
+    assert len(machine.get_left_out("Ben")) == 2
+
+    machine.say_i_can_come("Ben")
+    machine.name_in_if_free("Cleo")
+    machine.cancel("page")
+    assert len(machine.get_left_out("Ben")) == 2
+    machine.say_i_can_come("Ben")
+    machine.name_in_if_free("Cleo")
+    assert machine.get_left_out("Ben") == machine.get_left_out("Cleo") == []
+
+    machine.book_in_browser("weekly", Time(1, 0, 60), 0)
+    machine.move("poll", Time(1, 0, 60), insists=False)  # both miss all dates
+    machine.rename("poll")
+    machine.move("poll", Time(1, 15, 60), insists=False)
+    machine.change_email("Ben")
+    machine.cancel("page")
+    machine.move("poll", Time(1, 15, 90), insists=False)
+    assert machine.get_left_out("Ben") == []
+
+    machine.move("poll", Time(0, 60, 60), insists=False)  # Cleo has not marked this hour
+    machine.decline_or_undo("poll", "Cleo")
+    machine.decline_or_undo("poll", "Cleo")
+    assert machine.get_left_out("Cleo") == []

@@ -122,11 +122,11 @@ def test_organizer_is_invited_once(poll, ann, take_emails, address):
 
 def test_she_is_invited_only_once_her_time_is_reserved(poll, take_emails):
     poll.schedule_anyway(start="2030-01-07T11:00:00Z", end="2030-01-07T12:00:00Z")
-    assert take_emails() == []
+    assert [email["Subject"] for email in take_emails()] == ["Scheduled without you: Lunch"]
 
     poll.schedule()
 
-    assert list_recipients(take_emails()) == [DORA]
+    assert [(email["To"], email["Subject"]) for email in take_emails()] == [(DORA, "Lunch")]
 
 
 def test_she_stays_unsubscribed(poll, take_emails):
@@ -299,6 +299,7 @@ def test_page_after_unsubscribing_is_in_her_time_zone(poll, take_emails):
 
 def test_opt_in_pages_show_her_time_zone_only_behind_the_link_in_the_email(poll, take_emails):
     poll.schedule_anyway(start="2030-01-07T11:00:00Z", end="2030-01-07T12:00:00Z")
+    take_emails()
     requested = open_browser(poll.key).post(f"{poll.path}/mail", {"email": DORA})
     link = re.search(r"/event/\w+/mail\?token=[\w-]+", get_text(*take_emails()))[0]
 

@@ -6,11 +6,9 @@ from html import unescape
 
 import pytest
 from cryptography.fernet import Fernet
-from django.core.files.uploadedfile import SimpleUploadedFile
 from django.utils.html import strip_tags
 
 from tests.support.access import ANN
-from tests.support.calendar_api import sync_due
 from tests.support.page_polls import BEN, SLOT, Poll, open_browser, press, read_text, save
 from tests.support.pages import read_form
 from user_service.access.models import Scope
@@ -37,16 +35,16 @@ def overlap(dates="7 Jan"):
     return f"This meeting overlaps another of your meetings on {dates}: decline one, or have it rescheduled."
 
 
-def unreserved(dates="7 Jan", otherwise=" If not, decline."):
-    remedy = f"If you’re coming, keep the meeting in one of your calendars.{otherwise}"
-    return f"This poll doesn’t reserve your time on {dates}. {remedy}"
+def left_out(dates="7 Jan"):
+    return f"This meeting takes place without you on {dates}."
 
 
 def read_notes(browser, path):
     page = browser.get(path)
     assert page.status_code == 200
     notice = page.text.partition('id="reservations"')[2].partition("</div>")[0]
-    return [unescape(strip_tags(note)) for note in re.findall("<p>(.*?)</p>", notice)]
+    notes = [unescape(strip_tags(note)) for note in re.findall("<p>(.*?)</p>", notice)]
+    return notes + re.findall(r"This meeting takes place without you on .*?\.", read_text(page))
 
 
 def list_marked_titles(browser):
@@ -124,7 +122,7 @@ def test_meeting_that_leaves_her_hours_is_not_reserved(poll, phone):
 
     poll.schedule_anyway(**at("10:00", "11:00"))
 
-    assert read_notes(phone, poll.path) == [unreserved()]
+    assert read_notes(phone, poll.path) == [left_out()]
 
 
 def test_series_names_the_dates_that_dst_moves_out_of_her_hours(create_poll, dora, phone):
@@ -134,39 +132,24 @@ def test_series_names_the_dates_that_dst_moves_out_of_her_hours(create_poll, dor
 
     poll.schedule_anyway(**at("14:00", "15:00", "03-04"), repeat="weekly", until="2030-04-08")
 
-    assert read_notes(phone, poll.path) == [unreserved("11 Mar, 18 Mar and 25 Mar")]
+    assert read_notes(phone, poll.path) == [left_out("11 Mar, 18 Mar and 25 Mar")]
 
 
-def test_meeting_that_is_not_reserved_tells_her_once_she_is_booked(poll, phone, book):
+def test_meeting_that_she_is_left_out_of_overlaps_nothing(poll, phone, book):
     poll.schedule_anyway(**at("10:00", "11:00"))
 
     book(**at("10:00", "11:00"))
 
-    assert read_notes(phone, poll.path) == [overlap(), unreserved()]
-
-
-def test_remedy_keeps_others_from_booking_her(api_request, poll, create_token, time_machine):
-    time_machine.move_to("2030-01-01T00:00:00Z")  # a calendar is read only for a limited time ahead
-    phone, root = open_browser(token=create_token(DORA)), create_token(ANN, Scope.WRITE_USERS)
-    poll.schedule_anyway(**at("10:00", "11:00"), **SERIES)
-    path = re.search('<a href="([^"]+)">your calendars', phone.get(poll.path).text)[1]
-    copy = SimpleUploadedFile("lunch.ics", phone.get(f"{poll.path}/calendar").content)
-
-    assert phone.post(path, {"add": "upload", "name": "lunch", "file": copy}).status_code == 302
-    sync_due()
-
-    body = {"title": "Interview", "attendees": [DORA], **at("10:00", "11:00", "01-14")}
-    assert api_request("PUT", "/bookings/interview", root, body).status_code == 409
+    assert read_notes(phone, poll.path) == [left_out()]
 
 
 @pytest.mark.parametrize("free", ["monday.10", []], ids=["outvoted", "no time suits"])
 @pytest.mark.parametrize("series", [{}, SERIES], ids=["single", "series"])
-def test_her_page_offers_the_decline_that_it_advises(create_poll, phone, free, series):
+def test_she_can_decline_a_meeting_that_she_is_left_out_of(create_poll, phone, free, series):
     poll = create_poll(free=free)
     poll.schedule_anyway(**series)
     page = phone.get(poll.path)
-    assert "If not, decline." in read_text(page)
-    assert page.text.count('name="miss"') == (3 if series else 0)
+    assert "takes place without you" in read_text(page)
 
     page = press(phone, page, "Decline series" if series else "Decline")
     phone.post(page.wsgi_request.path, read_form(page))
@@ -176,30 +159,30 @@ def test_her_page_offers_the_decline_that_it_advises(create_poll, phone, free, s
 
 def test_organizer_is_not_advised_to_decline(poll, ann, book):
     browser = open_browser(token=ann)
-    save(browser, poll.path, free="monday.10")
+    save(browser, poll.path, free=NINE)
     book(attendees=[ANN])
 
     poll.schedule_anyway()
 
     advice = "This meeting overlaps another of your meetings on 7 Jan. You can choose another time."
-    assert read_notes(browser, poll.path) == [advice, unreserved(otherwise="")]
+    assert read_notes(browser, poll.path) == [advice]
     assert "Choose another time" in read_text(browser.get(poll.path))
 
 
 def test_year_of_dates_is_cut_short(poll, phone):
     poll.schedule_anyway(**at("10:00", "11:00"), repeat="weekly", until="2030-12-30")
 
-    assert read_notes(phone, poll.path) == [unreserved("7 Jan, 14 Jan, 21 Jan, 28 Jan and 48 more")]
+    assert read_notes(phone, poll.path) == [left_out("7 Jan, 14 Jan, 21 Jan, 28 Jan and 48 more")]
 
 
-def test_declined_skipped_and_past_dates_are_left_out(poll, laptop, book, create_token, time_machine):
-    book(**at("10:00", "11:00"), repeat="weekly", until="2030-01-28")
-    poll.schedule_anyway(**at("10:00", "11:00"), repeat="weekly", until="2030-01-28", skipped=["2030-01-14"])
+def test_declined_skipped_and_past_dates_are_omitted(poll, laptop, book, create_token, time_machine):
+    book(repeat="weekly", until="2030-01-28")
+    poll.schedule_anyway(repeat="weekly", until="2030-01-28", skipped=["2030-01-14"])
     laptop.post(f"{poll.path}/absences", {"person": "Dora", "miss": "2030-01-21"})
 
     time_machine.move_to("2030-01-08T00:00:00Z")
     phone = open_browser(token=create_token(DORA, days=60))
-    assert read_notes(phone, poll.path) == [overlap("28 Jan"), unreserved("28 Jan")]
+    assert read_notes(phone, poll.path) == [overlap("28 Jan")]
     time_machine.move_to("2030-01-29T00:00:00Z")
     assert read_notes(phone, poll.path) == []
 
@@ -217,7 +200,7 @@ def test_dates_are_those_of_her_browser(poll, phone):
     poll.schedule_anyway(**at("10:00", "11:00"))
     phone.cookies["w2meet_zone"] = "Pacific/Pago_Pago"
 
-    assert read_notes(phone, poll.path) == [unreserved("6 Jan")]
+    assert read_notes(phone, poll.path) == [left_out("6 Jan")]
 
 
 @pytest.mark.parametrize("slot", [at("08:00", "09:00"), at("10:00", "11:00")], ids=["before", "after"])
@@ -259,7 +242,7 @@ def test_whole_day_is_compared_in_her_time_zone(api_request, create_poll, dora, 
     poll.schedule_anyway(**whole_day(7))
     assert read_notes(phone, poll.path) == list_marked_titles(phone) == []
     poll.schedule_anyway(**whole_day(8))
-    assert read_notes(phone, poll.path) == [overlap("8 Jan"), unreserved("8 Jan")]
+    assert read_notes(phone, poll.path) == [left_out("8 Jan")]
 
 
 def test_whole_days_in_a_row_stay_reserved_and_apart_after_she_moves(api_request, create_poll, dora, phone):
@@ -297,7 +280,8 @@ def test_owner_that_1_19_has_stored_is_told_that_nothing_is_reserved(poll, phone
 
     poll.schedule_anyway()
 
-    assert read_notes(phone, poll.path) == [unreserved()]
+    [note] = read_notes(phone, poll.path)
+    assert note.startswith("This poll doesn’t reserve your time on 7 Jan.")
 
 
 def test_organizer_is_told_of_her_own_hours_only(poll, ann):
@@ -305,7 +289,7 @@ def test_organizer_is_told_of_her_own_hours_only(poll, ann):
     save(browser, poll.path, free="monday.10")
 
     poll.schedule_anyway()
-    assert read_notes(browser, poll.path) == [unreserved(otherwise="")]
+    assert read_notes(browser, poll.path) == [left_out()]
     assert read_notes(browser, f"{poll.path}?person=Dora") == []
     poll.schedule_anyway(**at("10:00", "11:00"))
     assert read_notes(browser, poll.path) == []
@@ -316,9 +300,9 @@ def test_no_other_visitor_learns_anything(poll, phone, *, ann, bob, root, dora, 
     store.update(
         poll.id, lambda old: old.with_participant("Dora", replace(old.get_participant("Dora"), notification_email=DORA))
     )
-    book(**at("10:00", "11:00"))
-    poll.schedule_anyway(**at("10:00", "11:00"), **SERIES)
-    assert len(read_notes(phone, poll.path)) == 2
+    book()
+    poll.schedule_anyway(**SERIES)
+    assert read_notes(phone, poll.path) == [overlap()]
     settings.CALENDAR_KEYS = [Fernet.generate_key().decode()]
     hers, email_link = f"{poll.path}?person=Dora", f"{poll.path}/mail?stop={make_unsubscribe_token(poll.id, DORA)}"
     visits = {

@@ -24,7 +24,7 @@ from user_service.store import users
 DORA = "dora@example.org"
 MORNING = [{"day": "monday", "start": "09:00", "end": "12:00"}]
 SERIES = {"repeat": "weekly", "until": "2030-01-21"}
-UNRESERVED = "This poll doesn’t reserve your time on"
+LEFT_OUT = "This meeting takes place without you on"
 
 both_responses = pytest.mark.parametrize("response", ["marks", "week"])
 
@@ -199,7 +199,7 @@ def test_quorum_meets_without_her_and_her_page_says_so(create_poll, phone, book,
     assert put_slot(poll, **SERIES, **fields).status_code == 200
 
     assert get_reserved(poll) == ["07 09:00-10:00", "21 09:00-10:00"]
-    assert f"{UNRESERVED} 14 Jan." in read_text(phone.get(poll.path))
+    assert f"{LEFT_OUT} 14 Jan." in read_text(phone.get(poll.path))
     assert json.loads(commands.call("list_conflicts", "--json").out)["results"] == []
 
 
@@ -306,13 +306,14 @@ def test_extension_that_does_not_need_her_keeps_her_hour_and_reveals_nothing(cre
     assert "This poll reserves only part of the meeting for you on 7 Jan." in read_text(phone.get(poll.path))
 
 
-def test_meeting_that_moves_into_her_marks_takes_no_unchecked_time(poll, book):
+def test_meeting_that_moves_into_her_marks_takes_no_unchecked_time(poll, book, put_slot):
     book(**at("11:00", "12:00"))
     poll.schedule(**at("11:00", "12:00"), if_free=False)
 
-    poll.schedule(**at("10:30", "11:30"))
+    assert put_slot(poll, **at("10:30", "11:30")).json()["people"] == ["Dora"]
+    poll.schedule(**at("10:30", "11:30"), if_free=["Ben"])
 
-    assert get_reserved(poll) == ["07 10:30-11:00"]
+    assert get_reserved(poll) == []
 
 
 @both_responses
@@ -446,16 +447,6 @@ def test_unread_time_keeps_her_meeting_and_her_undo(poll, dora, phone, break_cal
     press(phone, phone.get(poll.path), "I can come after all")
 
     assert get_reserved(poll) == ["07 09:00-09:30"]
-
-
-@pytest.mark.parametrize("response", ["week"])
-def test_quorum_does_not_make_unread_time_free(create_poll, break_calendar, query):
-    poll = create_poll(min_attendees=1)
-    break_calendar()
-
-    poll.schedule()
-
-    assert (get_reserved(poll), query(poll)) == ([], ["07 09:00-12:00"])
 
 
 # The page

@@ -34,6 +34,7 @@ STORED = (
         ("a@b.org -Ben B", NotificationKey(NotificationKind.WITHDRAWAL, "a@b.org", "Ben B")),
         ("a@b.org --", NotificationKey(NotificationKind.WITHDRAWAL, "a@b.org", "-")),
         ("a@b.org -", NotificationKey(NotificationKind.ABSENCES, "a@b.org")),
+        ("a@b.org !2030-01-07", NotificationKey(NotificationKind.LEFT_OUT, "a@b.org", "2030-01-07")),
         ("a@b.org +Ben", NotificationKey(NotificationKind.NEW_DATES, "a@b.org", "Ben")),
     ],
 )

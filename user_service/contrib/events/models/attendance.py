@@ -1,10 +1,10 @@
 """Which days and meetings of an event suit a participant."""
 
-from datetime import date
+from datetime import date, datetime
 from zoneinfo import ZoneInfo
 
 from common.domain.intervals import Intervals, clip, iter_whole_days, merge, subtract
-from common.domain.timezones import DAY_MINUTES, get_timezone
+from common.domain.timezones import DAY_MINUTES, get_timezone, to_epoch_minutes
 from user_service.contrib.events.models.event import Event
 from user_service.contrib.events.models.participant import Participant
 from user_service.contrib.events.models.times import Slot, hours_to_intervals
@@ -22,6 +22,19 @@ def compute_missed_dates(event: Event, participant: Participant) -> set[date]:
     if unreserved := merge([*get_unreserved_time(event, participant), *compute_unmarked_meetings(event, participant)]):
         missed.update(day for day, slot in event.meetings_by_date.items() if not subtract([slot], unreserved))
     return missed
+
+
+def compute_left_out(event: Event, participant: Participant) -> dict[date, Slot]:
+    """Return the meetings of a poll that a user has not declined, and of which nothing is reserved for her."""
+    if not (event.poll and event.slot and participant.reserves_time):
+        return {}
+    days = compute_missed_dates(event, participant).difference(participant.absences)
+    return {day: slot for day, slot in event.meetings_by_date.items() if day in days} if days else {}
+
+
+def compute_upcoming_left_out(event: Event, participant: Participant, now: datetime) -> dict[date, Slot]:
+    left_out = compute_left_out(event, participant)
+    return {day: slot for day, slot in left_out.items() if slot[1] > to_epoch_minutes(now)}
 
 
 def compute_reserved_time(event: Event, participant: Participant) -> Intervals:

@@ -3,7 +3,7 @@
 A week does not return, because its user may have stopped sharing it. Nor does a response that its author has deleted.
 """
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from dataclasses import replace
 from datetime import date
 
@@ -12,18 +12,23 @@ from common.domain.timezones import get_timezone, to_local
 from user_service.contrib.events.models.aggregate import EventAggregate
 from user_service.contrib.events.models.event import Event
 from user_service.contrib.events.models.participant import MAX_PARTICIPANTS, Participant
-from user_service.contrib.events.models.times import Hours
+from user_service.contrib.events.models.times import Hours, Slot
 
 
 def with_declined_hours(event: Event, participant: Participant) -> Participant:
     """Return the record of a participant who declines the event's meetings, which may move before it is reopened."""
     if event.poll is None or participant.is_user:
         return participant
-    hours: dict[str, int] = {}
-    for day, quarters in _iter_local_quarters(event, participant.timezone):
-        key = str(day) if event.poll.dates else week.DAYS[day.weekday()]
+    return replace(participant, declined_hours=add_meeting_hours({}, event, event.meetings, participant.timezone))
+
+
+def add_meeting_hours(marks: Hours, event: Event, meetings: Iterable[Slot], timezone: str) -> Hours:
+    """Return `marks`, which are in `timezone`, with the hours of these meetings of a poll."""
+    hours = dict(marks)
+    for day, quarters in _iter_local_quarters(event, meetings, timezone):
+        key = str(day) if event.get_poll().dates else week.DAYS[day.weekday()]
         hours[key] = hours.get(key, week.NEVER) | quarters
-    return replace(participant, declined_hours=hours)
+    return hours
 
 
 def without_return(aggregate: EventAggregate, name: str) -> EventAggregate:
@@ -42,10 +47,10 @@ def reopen(old: EventAggregate, event: Event) -> EventAggregate:
     return new.map_participants(lambda participant: replace(participant, absences=(), declined_hours={}))
 
 
-def _iter_local_quarters(event: Event, timezone: str) -> Iterator[tuple[date, int]]:
+def _iter_local_quarters(event: Event, meetings: Iterable[Slot], timezone: str) -> Iterator[tuple[date, int]]:
     """Yield the parts of the meetings, each as a local date and a bitmask. A whole day is its date in every zone."""
     tz = get_timezone(timezone)
-    for start, end in event.meetings:
+    for start, end in meetings:
         if day := event.all_day_date((start, end)):
             yield day, week.ALL_DAY
             continue

@@ -9,6 +9,7 @@ from datetime import date, datetime
 from typing import Literal
 
 from common.domain.intervals import Intervals, clip, intersect, merge, subtract
+from common.domain.timezones import get_day_bounds
 from user_service.contrib.events.models import changes
 from user_service.contrib.events.models.aggregate import EventAggregate
 from user_service.contrib.events.models.attendance import (
@@ -17,9 +18,11 @@ from user_service.contrib.events.models.attendance import (
     compute_unmarked_meetings,
     get_unreserved_time,
 )
-from user_service.contrib.events.models.changes import Conflicts, Gains
+from user_service.contrib.events.models.changes import Conflicts, Gain, Gains
 from user_service.contrib.events.models.event import Event
 from user_service.contrib.events.models.participant import Participant
+from user_service.contrib.events.models.reopening import add_meeting_hours
+from user_service.contrib.events.models.times import Slot
 
 # The names of participants, or True for all whom the poll needs.
 ParticipantSelection = Sequence[str] | Literal[True]
@@ -42,8 +45,30 @@ class Needs:
 
     def get_gains(self, old: EventAggregate, new: EventAggregate, now: datetime) -> Gains:
         """Return what to check. The names in `if_free` stay as given. Someone who has not responded is never free."""
-        if old.event.meetings == new.event.meetings:
-            return {}
+        gains = self._get_new_time(old, new, now) if old.event.meetings != new.event.meetings else {}
+        named = () if self.if_free is True else self.if_free or ()
+        buffered_names = self._get_buffered_names(new)
+        for name in dict.fromkeys([*gains, *named]) if old.event.slot else ():
+            user = old.get_participant(name)
+            if not (user and user.reserves_time):
+                continue
+            # A meeting that gains time, or for which she is named, is checked in all the time that she does not have.
+            reserved = compute_reserved_time(old.event, user)
+            missing = subtract(old.event.without_dates(user.absences).meetings, reserved)
+            by_slot = {gain.slot: gain for gain in gains.get(name, ())}
+            checked = new.event.upcoming_meetings(now) if name in named else by_slot
+            incomplete = [slot for slot in checked if clip(missing, *slot)]
+            buffer = self.buffer if name in buffered_names else 0
+            by_slot.update((gain.slot, gain) for gain in changes.compute_gains(incomplete, buffer, reserved))
+            gains[name] = tuple(sorted(by_slot.values()))
+        return gains
+
+    def _get_buffered_names(self, aggregate: EventAggregate) -> Sequence[str]:
+        if self.if_free is True:
+            return [participant.name for participant in aggregate.required_participants]
+        return self.if_free or ()
+
+    def _get_new_time(self, old: EventAggregate, new: EventAggregate, now: datetime) -> dict[str, tuple[Gain, ...]]:
         users = [participant for _, participant in new.reserving_participants]
         counts_guests = users and self.if_free is None and new.event.get_poll().min_attendees
         unbuffered = changes.get_gains(old, new, now)
@@ -51,8 +76,7 @@ class Needs:
         checked = new.participants.values() if counts_guests else users
         gains = {participant.name: unbuffered.get(participant.name, ()) for participant in checked}
 
-        names = [other.name for other in new.required_participants] if self.if_free is True else self.if_free
-        for name in names or ():
+        for name in self._get_buffered_names(new):
             if participant := new.get_participant(name):
                 gains.pop(participant.name, None)
                 gains[name] = buffered.get(participant.name, ())
@@ -126,6 +150,19 @@ def with_unreserved_time(old: Event, new: EventAggregate, gains: Gains, busy: Co
         former = merge([*get_unreserved_time(old, participant), *compute_unmarked_meetings(old, participant)])
         participants[key] = _with_unreserved(new.event, participant, merge([*subtract(former, gained), *taken]))
     return replace(new, participants=participants)
+
+
+def with_attendance(event: Event, user: Participant, meetings: Mapping[date, Slot]) -> Participant:
+    """Return the answer of a user who attends these meetings after all. She stays left out of all others."""
+    missing = merge([*get_unreserved_time(event, user), *compute_unmarked_meetings(event, user)])
+    user = replace(user, unreserved=subtract(missing, merge(meetings.values())))
+    if user.is_user:
+        return user
+    slots = [get_day_bounds(day, event.tz) if event.is_all_day else slot for day, slot in meetings.items()]
+    user = replace(user, hours=add_meeting_hours(user.hours, event, slots, user.timezone))
+    if user.own_timezone:  # she has not seen the other hours that were added for her, so they do not become hers
+        return replace(user, own_hours=add_meeting_hours(user.own_hours, event, slots, user.own_timezone))
+    return user
 
 
 def with_all_time_reserved(aggregate: EventAggregate) -> EventAggregate:

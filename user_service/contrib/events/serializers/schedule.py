@@ -79,7 +79,7 @@ class ScheduleSerializer(SlotSerializer, SeriesFieldsSerializer):
         required=False,
         max_length=MAX_PARTICIPANTS,
         help_text="Who has to be free: names of participants, or `true` for all whom the poll needs. By default, these "
-        "are only the users among them. The time of any other user who is not free is not reserved. `false` checks "
+        "are only the users among them. Any other user who is not free is left out. `false` checks "
         "nobody, and reserves the time even if it is taken.",
         style={"text_format": _SELECTION_TEXT},
     )

@@ -1,22 +1,29 @@
-"""Decline dates of a series, and undo a decline. `participants.remove_participant` declines a whole meeting."""
+"""Decline dates of a series, undo a decline, and attend a poll's meetings after being left out.
 
+`participants.remove_participant` declines a whole meeting.
+"""
+
+from contextlib import suppress
 from dataclasses import replace
 from datetime import date, datetime
 from functools import partial
 
 from django.utils import timezone
 from django.utils.translation import gettext
+from rest_framework.exceptions import PermissionDenied
 
 from common.api.exceptions import Conflict
 from user_service.access.models import Scope
-from user_service.contrib.events.exceptions import OrganizerCannotDecline, UnknownParticipant
+from user_service.contrib.events.exceptions import NotFree, OrganizerCannotDecline, UnknownParticipant
 from user_service.contrib.events.identifiers import normalize_name
 from user_service.contrib.events.models import Event, EventAggregate, Participant, Slot, changes
+from user_service.contrib.events.models.attendance import compute_left_out, compute_upcoming_left_out
 from user_service.contrib.events.models.changes import Conflicts, Gains, IfBusy
+from user_service.contrib.events.models.reserving import get_reservation_gains, with_attendance
 from user_service.contrib.events.permissions import Credentials, RateLimit, owns_email
 from user_service.contrib.events.services.availability import get_gain_conflicts, get_seen_intervals
 from user_service.contrib.events.services.changes import change_meeting
-from user_service.contrib.events.services.double_booking import find_double_bookings
+from user_service.contrib.events.services.double_booking import find_double_bookings, sees_all_meetings
 from user_service.services.sharing import is_visible
 from user_service.store import availability
 
@@ -71,7 +78,57 @@ def undo_decline(event_id: str, name: str, credentials: Credentials) -> None:
         return changes.undo_decline(aggregate, participant)
 
     credentials.check_rate_limit(RateLimit.UPDATE)
-    change_meeting(event_id, edit, IfBusy.DECLINE, find_conflicts=partial(_find_undo_conflicts, credentials))
+    new = change_meeting(event_id, edit, IfBusy.DECLINE, find_conflicts=partial(_find_undo_conflicts, credentials))
+    user = new.get_participant(name)
+    if user and compute_left_out(new.event, user) and can_attend(user, credentials):  # the hours are not marked
+        with suppress(NotFree):
+            attend(event_id, name, credentials)
+
+
+def attend(event_id: str, name: str, credentials: Credentials) -> None:
+    """Reserve the upcoming meetings that a poll has left a user out of, except those at which she has another meeting.
+
+    Her calendars and her answer do not count. The hours are added to her marks.
+
+    Raises:
+        UnknownEvent, UnknownParticipant: There is no such event or participant.
+        PermissionDenied: See `can_attend`.
+        Throttled: See `Credentials`.
+        NotFree: She has another meeting on each of those dates.
+    """
+    now = timezone.now()
+    left_out: dict[date, Slot] = {}
+
+    def edit(aggregate: EventAggregate) -> EventAggregate:
+        nonlocal left_out
+        user = aggregate.get_participant(name)
+        if user is None:
+            raise UnknownParticipant(name)
+        if not can_attend(user, credentials):
+            raise PermissionDenied(gettext("Only %(name)s can do this, after logging in.") % {"name": user.name})
+        left_out = compute_upcoming_left_out(aggregate.event, user, now)
+        if not left_out:  # the form was submitted twice
+            return aggregate
+        return aggregate.with_participant(name, with_attendance(aggregate.event, user, left_out))
+
+    def get_blocking(_aggregate: EventAggregate, busy: Conflicts) -> Conflicts:
+        return {other: slots for other, slots in busy.items() if set(left_out.values()) <= set(slots)}
+
+    credentials.check_rate_limit(RateLimit.UPDATE)
+    change_meeting(
+        event_id,
+        edit,
+        IfBusy.REJECT,
+        get_gains=get_reservation_gains,
+        find_conflicts=partial(find_double_bookings, credentials),
+        get_blocking=get_blocking,
+    )
+
+
+def can_attend(participant: Participant, credentials: Credentials) -> bool:
+    """Return whether this is the answer's owner. Anyone else could read her meetings from the result of `attend`."""
+    owner = participant.owner
+    return owner is not None and credentials.is_participant(participant) and sees_all_meetings(credentials, owner)
 
 
 def check_can_decline(event: Event, participant: Participant, credentials: Credentials) -> None:
@@ -93,9 +150,11 @@ def get_attendee_conflicts(aggregate: EventAggregate, credentials: Credentials, 
     participants = {participant.name: participant for participant in _get_visible_users(aggregate, credentials)}
     now = timezone.now()
     gains = _filter_seen(aggregate, changes.get_gains(None, aggregate, now, buffer=0), now)
-    visible_gains = {
-        name: tuple(gain for gain in gains.get(name, ()) if slot in (None, gain.slot)) for name in participants
-    }
+    visible_gains = {}
+    for name, participant in participants.items():
+        left_out = set(compute_left_out(aggregate.event, participant).values())
+        attended = (gain for gain in gains.get(name, ()) if gain.slot not in left_out)
+        visible_gains[name] = tuple(gain for gain in attended if slot in (None, gain.slot))
     return get_gain_conflicts(aggregate, participants, visible_gains)
 
 

@@ -39,11 +39,13 @@ def change_meeting(  # noqa: PLR0913
     get_blocking: Callable[[EventAggregate, Conflicts], Conflicts] = lambda _aggregate, busy: busy,
     default: EventAggregate | None = None,
     ignored_booking: EventAggregate | None = None,
+    reserves_unread: bool = False,
 ) -> EventAggregate:
     """Like `store.update`, but `if_busy` decides about those who are busy in the time that the edit takes from them.
 
     `edit` is called several times. Reservations of `ignored_booking`, such as a series from which one date is moved,
     are not conflicts. A poll can do without those whom `get_blocking` omits, and does not reserve that time for them.
+    With `reserves_unread`, it does if they would be free but for an unread calendar.
 
     Raises:
         NotFree: A participant blocks the change. Nothing was saved.
@@ -74,12 +76,15 @@ def change_meeting(  # noqa: PLR0913
             because = explain_conflicts(outcome.blocking, gains, now)
             raise _build_not_free_error(new, outcome.blocking, because=because)
         check_outcome(outcome)
+        find_absent = partial(_find_conflicts, counts_unread=False) if reserves_unread else find_conflicts
+        if busy and reserves_unread:
+            busy = find_absent(old, new, gains)
 
         free = _without_conflicts(gains, busy)
         commit = partial(store.update, event_id, partial(edit_as_checked, gains, busy), default=default)
         try:
             if held_slots := _get_slots_by_email(new, free):
-                return hold_reservations(event_id, held_slots, partial(find_conflicts, old, new, free), commit)
+                return hold_reservations(event_id, held_slots, partial(find_absent, old, new, free), commit)
             return _sync(commit())
         except (LeaseLost, ReservationConflict):
             time.sleep(random.uniform(0, MAX_BACKOFF_SECONDS))  # noqa: S311
@@ -100,9 +105,15 @@ def check_outcome(outcome: Outcome) -> None:
 
 
 def _find_conflicts(
-    old: EventAggregate, new: EventAggregate, gains: Gains, ignored_booking: EventAggregate | None = None
+    old: EventAggregate,
+    new: EventAggregate,
+    gains: Gains,
+    ignored_booking: EventAggregate | None = None,
+    *,
+    counts_unread: bool = True,
 ) -> Conflicts:
-    return get_gain_conflicts(old, {name: new.get_participant(name) for name in gains}, gains, ignored_booking)
+    participants = {name: new.get_participant(name) for name in gains}
+    return get_gain_conflicts(old, participants, gains, ignored_booking, counts_unread=counts_unread)
 
 
 def _edit_unchecked(edit: Edit, old: EventAggregate) -> EventAggregate:

@@ -155,4 +155,6 @@ def _build_with_schedule(
 def _change_poll(event_id: str, edit: Edit, needs: Needs | None) -> EventAggregate:
     if needs is None:
         return change_meeting(event_id, edit, IfBusy.BOOK)
-    return change_meeting(event_id, edit, IfBusy.REJECT, get_gains=needs.get_gains, get_blocking=needs.get_blocking)
+    return change_meeting(
+        event_id, edit, IfBusy.REJECT, get_gains=needs.get_gains, get_blocking=needs.get_blocking, reserves_unread=True
+    )

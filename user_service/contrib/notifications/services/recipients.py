@@ -1,21 +1,32 @@
-"""Which users get emails at their account's address without subscribing, and in which time zone a user reads them."""
+"""Which users get emails without subscribing, and which dates and time zone each recipient has."""
 
 from collections.abc import Collection
 from dataclasses import replace
+from datetime import date
+from typing import NamedTuple
 
 from django.utils import timezone
 
 from common.web.i18n import get_language_tag
 from user_service.contrib.events.identifiers import hash_key
-from user_service.contrib.events.models import EventAggregate, Owner, Slot
+from user_service.contrib.events.models import EventAggregate, Owner, Participant, Slot
+from user_service.contrib.events.models.attendance import compute_upcoming_left_out
 from user_service.contrib.events.services.ownership import get_existing_owners, is_organizers_own, without_borrowed_key
 from user_service.models import decode_user
 from user_service.store import users
 
 
-def with_reserved_users(old: EventAggregate, new: EventAggregate) -> EventAggregate:
-    """Subscribe the users whose reserved time this update of a poll changes, or whose subscription it ends.
+class MissedDates(NamedTuple):
+    """The dates that a recipient does not attend. She has declined those that she is not `left_out` of."""
 
+    dates: frozenset[date] = frozenset()
+    left_out: frozenset[date] = frozenset()
+
+
+def with_reserved_users(old: EventAggregate, new: EventAggregate) -> EventAggregate:
+    """Subscribe the users whose meetings this update of a poll changes, or whose subscription it ends.
+
+    That includes those who are left out.
     Others are left alone, so that a meeting which an earlier release has scheduled sends no email by itself.
     A user who was deleted while the poll reserved nothing loses the subscription.
     """
@@ -24,8 +35,8 @@ def with_reserved_users(old: EventAggregate, new: EventAggregate) -> EventAggreg
     affected = {
         owner: participant
         for owner, participant in new.reserving_participants
-        if (meetings := _get_reserved_meetings(new, owner))
-        and (meetings != _get_reserved_meetings(old, owner) or _has_lost_address(old, new, owner))
+        if (meetings := _get_meetings(new, owner))
+        and (meetings != _get_meetings(old, owner) or _has_lost_address(old, new, owner))
     }
     existing_owners = get_existing_owners(new) if affected else set()
     participants = {}
@@ -57,6 +68,36 @@ def get_account_timezones(aggregate: EventAggregate, addresses: Collection[str])
     return {address: timezones[email] for address, email in emails.items() if email in timezones}
 
 
+def get_participants(aggregate: EventAggregate, email: str) -> dict[str, Participant]:
+    """Return the participants whose notifications go to this address. Several may share one.
+
+    The organizer's address is in `Event.subscribers`, not in their own response.
+    """
+    event = aggregate.event
+    is_organizer = email in event.organizer_subscribers
+    return {
+        name: participant
+        for name, participant in aggregate.participants.items()
+        if participant.notification_email == email or (is_organizer and event.has_organizer_key(participant))
+    }
+
+
+def get_missed_dates(aggregate: EventAggregate, email: str) -> MissedDates:
+    """Return the dates that all participants with this address miss.
+
+    An organizer's further address, such as that of an assistant, is not left out with her.
+    """
+    event = aggregate.event
+    missed, left_out = [], set[date]()
+    for participant in get_participants(aggregate, email).values():
+        is_own_address = participant.owner and email in (participant.notification_email, participant.owner.email)
+        own_left_out = aggregate.left_out_for_owner(participant) if is_own_address else {}
+        left_out.update(own_left_out)
+        missed.append(frozenset([*own_left_out, *(participant.absences if event.series else ())]))
+    dates = frozenset.intersection(*missed) if missed else frozenset()
+    return MissedDates(dates, dates & left_out)
+
+
 def _has_lost_address(old: EventAggregate, new: EventAggregate, owner: Owner) -> bool:
     return _has_chosen_address(old, owner) and not _has_chosen_address(new, owner)
 
@@ -71,6 +112,13 @@ def _has_chosen_address(aggregate: EventAggregate, owner: Owner) -> bool:
     )
 
 
-def _get_reserved_meetings(aggregate: EventAggregate, owner: Owner) -> list[Slot]:
-    event = aggregate.event_for_user(owner.email, owner.id)
-    return event.upcoming_meetings(timezone.now()) if event else []
+def _get_meetings(aggregate: EventAggregate, owner: Owner) -> dict[Slot, bool]:
+    """Return the upcoming meetings that a user has not declined, each with whether she attends it."""
+    event, now = aggregate.event_for_user(owner.email, owner.id), timezone.now()
+    meetings = {
+        slot: False
+        for own in aggregate.participants.values()
+        if own.is_owned_by(owner.email, owner.id)
+        for slot in compute_upcoming_left_out(aggregate.event, own, now).values()
+    }
+    return meetings | dict.fromkeys(event.upcoming_meetings(now) if event else (), True)

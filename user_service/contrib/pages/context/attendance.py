@@ -13,6 +13,7 @@ from user_service.contrib.events.permissions import Credentials
 from user_service.contrib.events.services.attendance import get_attendee_conflicts
 from user_service.contrib.notifications.services.recipients import get_account_timezones
 from user_service.contrib.pages.context.dates import DateList, build_date_list
+from user_service.contrib.pages.context.reservations import LeftOutNotice, build_left_out_notice
 from user_service.contrib.pages.context.summary import build_summary
 
 
@@ -22,6 +23,7 @@ class AttendeeRow(NamedTuple):
     name: str
     has_declined: bool
     dates: DateList | None
+    left_out: LeftOutNotice | None
 
 
 def build_attendance_context(
@@ -39,15 +41,17 @@ def build_attendance_context(
     response_timezone = participants[0].timezone if participants else event.timezone
     timezone_name = get_account_timezones(aggregate, [email]).get(email, response_timezone)
 
-    attendees = []
-    if event.has_upcoming_dates(timezone.now()):
+    attendees, now = [], timezone.now()
+    if event.has_upcoming_dates(now):
         tz = timezones.get_timezone(timezone_name)
         for participant in participants:
             if participant in declined or not event.is_organized_by(participant):
                 is_logged_in = caller is not None and participant.is_user and caller.is_self(participant.email)
                 conflicts = get_attendee_conflicts(aggregate, credentials) if is_logged_in and event.series else None
                 dates = build_date_list(aggregate, participant, credentials, conflicts, tz, changed_date=accepted_date)
-                attendees.append(AttendeeRow(participant.name, participant in declined, dates))
+                has_declined = participant in declined
+                left_out = None if has_declined else build_left_out_notice(aggregate, participant, credentials, tz, now)
+                attendees.append(AttendeeRow(participant.name, has_declined, dates, left_out))
     names = [participant.name for participant in aggregate.participants.values()]
     return {
         "title": event.title,
@@ -57,5 +61,6 @@ def build_attendance_context(
         "names": names,
         "names_text": format_truncated_list(names) if names else "",
         "has_declined": bool(attendees) and all(attendee.has_declined for attendee in attendees),
+        "is_left_out": any(attendee.left_out and attendee.left_out.misses_all for attendee in attendees),
         "is_subscribed": email in aggregate.recipients or any(other.notification_email == email for other in declined),
     }

@@ -12,6 +12,7 @@ from common.domain.timezones import to_epoch_minutes, to_local
 from common.web.formatting import format_day, format_time_of_day
 from user_service.contrib.events.formatting import format_other_time, format_truncated_list, get_moved_starts
 from user_service.contrib.events.models import EventAggregate, Participant, Slot
+from user_service.contrib.events.models.attendance import compute_left_out
 from user_service.contrib.events.models.changes import Conflicts
 from user_service.contrib.events.permissions import Credentials
 from user_service.contrib.events.services.attendance import get_busy_absences
@@ -30,8 +31,9 @@ class DateRow:
         previous_time: When a moved date would have started.
         is_invited: The date takes place, and the visitor attends it or has declined it.
         is_declined: The visitor has declined the date.
+        is_left_out: A poll has left the visitor out of the date.
         is_busy: The visitor is not free. That is a conflict unless they have declined the date.
-        declined_names: The others who have declined the date.
+        declined_names: The others who have declined the date, or are left out of it.
         conflict_names: The others who are expected, but no longer free.
     """
 
@@ -44,6 +46,7 @@ class DateRow:
     can_change: bool = False
     is_invited: bool = False
     is_declined: bool = False
+    is_left_out: bool = False
     is_busy: bool = False
     declined_names: str = ""
     conflict_names: str = ""
@@ -107,6 +110,8 @@ def build_date_list(
         busy_slots = {*conflicts.get(visitor.name, ()), *get_busy_absences(aggregate, visitor, credentials)}
     conflicts_of_others = {other.name: conflicts.get(other.name, ()) for other in others} if conflicts else {}
 
+    left_out = aggregate.left_out_for_owner(visitor) if visitor else {}
+    missed_by_others = {other.name: {*other.absences, *compute_left_out(event, other)} for other in others}
     occurrences, has_several_regular_dates = event.all_occurrences, len(event.regular.meetings) > 1
 
     def build_row(day: date, slot: Slot) -> DateRow:
@@ -125,10 +130,11 @@ def build_date_list(
             row,
             has_meeting=True,
             can_change=day in moved_starts or has_several_regular_dates,
-            is_invited=visitor is not None,
+            is_invited=visitor is not None and day not in left_out,
+            is_left_out=day in left_out,
             is_declined=visitor is not None and day in visitor.absences,
             is_busy=slot in busy_slots,
-            declined_names=_format_names([other.name for other in others if day in other.absences]),
+            declined_names=_format_names([name for name, days in missed_by_others.items() if day in days]),
             conflict_names=_format_names([name for name, slots in conflicts_of_others.items() if slot in slots]),
         )
 

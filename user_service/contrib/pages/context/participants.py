@@ -12,6 +12,7 @@ from common.domain.timezones import to_local
 from common.web.formatting import format_day
 from user_service.contrib.events.formatting import format_truncated_list, get_upcoming_dates
 from user_service.contrib.events.models import Event, EventAggregate, Slot
+from user_service.contrib.events.models.attendance import compute_upcoming_left_out
 from user_service.contrib.events.models.changes import Conflicts
 from user_service.contrib.events.permissions import Credentials, get_verified_organizer
 from user_service.contrib.events.services.availability import get_outdated_names
@@ -36,7 +37,7 @@ def build_participant_rows(
 ) -> list[ParticipantRow]:
     """Return a row for each participant.
 
-    The dates of a series that a participant has declined are only shown to that participant and to the organizer.
+    Only that participant and the organizer see the dates that someone has declined, or is left out of.
     """
     event = aggregate.event
     outdated_names = get_outdated_names(aggregate, now)
@@ -51,7 +52,8 @@ def build_participant_rows(
         is_outdated = normalized_name in outdated_names
         is_required = normalized_name in event.required_names
         can_edit = is_organizer or credentials.is_participant(participant)
-        absences = {day.isoformat() for day in participant.absences} if can_edit else set()
+        left_out = compute_upcoming_left_out(event, participant, now) if can_edit else {}
+        absences = {day.isoformat() for day in (*participant.absences, *left_out)} if can_edit else set()
         declined_dates = [day.label for day in dates if day.value in absences]
         is_visiting_organizer = is_visitor and is_organizer
         conflict_label = _format_conflict(event, conflicts.get(participant.name, ()), tz)
@@ -63,6 +65,8 @@ def build_participant_rows(
             labels.append(gettext("Invited"))
         if declined_dates:
             labels.append(gettext("Not attending %(dates)s") % {"dates": format_truncated_list(declined_dates)})
+        elif left_out:
+            labels.append(gettext("Can’t come"))
         if is_required:
             labels.append(gettext("must come"))
         if participant.is_user and not event.is_booking and not is_visitor:

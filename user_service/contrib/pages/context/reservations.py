@@ -1,4 +1,4 @@
-"""The notice on what a response reserves once its poll is scheduled."""
+"""The notices on what a response reserves once its poll is scheduled."""
 
 from collections.abc import Sequence
 from datetime import datetime
@@ -10,21 +10,49 @@ from common.domain.timezones import to_local
 from common.web.formatting import format_date
 from user_service.contrib.events.formatting import format_truncated_list
 from user_service.contrib.events.models import EventAggregate, Participant, Slot
-from user_service.contrib.events.models.attendance import compute_reserved_time
-from user_service.contrib.events.models.changes import get_attended_meetings
+from user_service.contrib.events.models.attendance import (
+    compute_reserved_time,
+)
 from user_service.contrib.events.permissions import Credentials
+from user_service.contrib.events.services.attendance import can_attend
 from user_service.contrib.events.services.meetings import get_logged_in_user
 from user_service.contrib.events.services.reservations import get_user_reservations
+from user_service.contrib.pages.local_times import get_schedule_timezone
 from user_service.contrib.pages.paths import calendars_path
+
+
+class LeftOutNotice(NamedTuple):
+    """The upcoming dates that a poll has left a user out of. Unless she `can_attend`, she has to log in first."""
+
+    name: str
+    dates: str
+    misses_all: bool
+    can_attend: bool
 
 
 class ReservationNotice(NamedTuple):
     """The formatted dates of a poll that overlap another meeting of the visitor, and those not reserved in full."""
 
     overlapping_dates: str
-    unreserved_dates: str
+    unreserved_dates: str  # she is not left out, because 1.19 has stored her answer without her email
     partly_reserved_dates: str
     calendars_path: str
+
+
+def build_left_out_notice(
+    aggregate: EventAggregate, participant: Participant | None, credentials: Credentials, tz: ZoneInfo, now: datetime
+) -> LeftOutNotice | None:
+    if participant is None or not (left_out := aggregate.left_out_for_owner(participant)):
+        return None
+    upcoming = [slot for slot in aggregate.event.upcoming_meetings(now) if slot in left_out.values()]
+    if not upcoming:
+        return None
+    return LeftOutNotice(
+        name=participant.name,
+        dates=_format_dates(upcoming, get_schedule_timezone(aggregate.event, tz)),
+        misses_all=not aggregate.event_for_participant(participant).upcoming_meetings(now),
+        can_attend=can_attend(participant, credentials),
+    )
 
 
 def build_reservation_notice(
@@ -35,9 +63,9 @@ def build_reservation_notice(
     For marked hours it reveals the owner's other meetings, so it needs their login: the response's key is not enough.
     The page already shows the conflicts of a week.
     """
-    if participant is None or not (meetings := get_attended_meetings(aggregate, participant, now)):
-        return None
     event = aggregate.event
+    if participant is None or not (meetings := aggregate.event_for_participant(participant).upcoming_meetings(now)):
+        return None
     if participant.is_user:
         if not participant.unreserved:
             return None

@@ -13,7 +13,7 @@ from user_service.access.models import Caller
 from user_service.contrib.events import store as event_store
 from user_service.contrib.events.exceptions import NotFree, UnknownParticipant
 from user_service.contrib.events.permissions import Credentials
-from user_service.contrib.events.services.attendance import set_absence, undo_decline
+from user_service.contrib.events.services.attendance import attend, set_absence, undo_decline
 from user_service.contrib.events.services.participants import remove_participant
 from user_service.contrib.pages.authentication import get_page_caller
 from user_service.contrib.pages.context.attendance import build_attendance_context
@@ -21,7 +21,11 @@ from user_service.contrib.pages.forms.schedule import parse_series_date
 from user_service.contrib.pages.paths import event_path
 
 # `remove` declines the meeting, and `rejoin` undoes that. `miss` declines one date of a series, and `come` undoes that.
-ATTENDANCE_ACTIONS = ("remove", "rejoin", "miss", "come")
+# `attend` is for a user whom a poll has left out.
+ATTENDANCE_ACTIONS = ("remove", "rejoin", "miss", "come", "attend")
+HAS_OTHER_MEETING = gettext_lazy(
+    "You have another meeting at that time. Decline it, or ask the organizer to reschedule."
+)
 NO_LONGER_FREE = gettext_lazy("You are no longer free at that time. Free it up, or ask the organizer to reschedule.")
 
 
@@ -53,11 +57,15 @@ def update_attendance(request: HttpRequest, event_id: str, email: str) -> HttpRe
         elif name := data.get("rejoin"):
             undo_decline(event_id, name, credentials)
             return render_attendance(request, event_id, email, caller, has_rejoined=True)
+        elif name := data.get("attend"):
+            attend(event_id, name, credentials)
+            return render_attendance(request, event_id, email, caller, has_joined=True)
         else:
             day = parse_series_date(data.get("miss") or data.get("come", ""))
             set_absence(event_id, data.get("person", ""), day, credentials, is_absent=bool(data.get("miss")))
     except NotFree as exc:
-        return render_attendance(request, event_id, email, caller, exc.status_code, error=NO_LONGER_FREE)
+        error = HAS_OTHER_MEETING if data.get("attend") else NO_LONGER_FREE
+        return render_attendance(request, event_id, email, caller, exc.status_code, error=error)
     return render_attendance(request, event_id, email, caller)
 
 

@@ -17,7 +17,7 @@ from user_service.contrib.pages.views.base import EventPageView
 
 
 class CalendarDownloadView(EventPageView):
-    """The meeting as an iCalendar file. A series omits the dates that the visitor has declined.
+    """The meeting as an iCalendar file. A series omits the dates that the visitor does not attend.
 
     With `?date=`, the file has only that moved date, so that it does not replace the visitor's own copy of the series.
     """
@@ -25,7 +25,10 @@ class CalendarDownloadView(EventPageView):
     def get(self, request: HttpRequest, event_id: str, **kwargs: Any) -> HttpResponse:
         aggregate = event_store.get(event_id)
         if participant := get_visitor_credentials(request, aggregate).get_own_participant(aggregate):
-            aggregate = aggregate.with_event(aggregate.event.without_dates(participant.absences))
+            attended = aggregate.event_for_participant(participant)
+            if aggregate.event.slot and attended.slot is None:
+                raise Conflict(gettext("You’re not attending, so there is nothing to add to your calendar."))
+            aggregate = aggregate.with_event(attended)
         event = aggregate.event
         if "date" in request.GET:
             day = parse_series_date(request.GET["date"])

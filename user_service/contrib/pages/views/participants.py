@@ -15,7 +15,7 @@ from user_service.contrib.events.identifiers import generate_key
 from user_service.contrib.events.links import build_event_url
 from user_service.contrib.events.models import EventAggregate, Participant
 from user_service.contrib.events.permissions import Credentials
-from user_service.contrib.events.services.attendance import set_absence, undo_decline
+from user_service.contrib.events.services.attendance import attend, set_absence, undo_decline
 from user_service.contrib.events.services.events import update_event
 from user_service.contrib.events.services.participants import (
     get_removable_participant,
@@ -31,12 +31,12 @@ from user_service.contrib.pages.grid import has_time_to_respond
 from user_service.contrib.pages.key_policy import activate_key
 from user_service.contrib.pages.paths import event_path, series_date_path
 from user_service.contrib.pages.permissions import require_organizer
-from user_service.contrib.pages.views.attendance import NO_LONGER_FREE
+from user_service.contrib.pages.views.attendance import HAS_OTHER_MEETING, NO_LONGER_FREE
 from user_service.contrib.pages.views.base import Confirmation, ConfirmView, EventPageView
 
 
 class ManageParticipantsView(ConfirmView):
-    """Remove a participant (`remove`), undo a decline (`rejoin`), `renew` a personal link, or set who is `required`."""
+    """`remove` a participant, undo a decline (`rejoin`), `attend`, `renew` a link, or set who is `required`."""
 
     def post(self, request: HttpRequest, event_id: str) -> HttpResponse:
         aggregate = event_store.get(event_id)
@@ -48,6 +48,12 @@ class ManageParticipantsView(ConfirmView):
                 undo_decline(event_id, name, credentials)
             except NotFree as exc:
                 raise Conflict(str(NO_LONGER_FREE)) from exc
+            return HttpResponseRedirect(event_path(event_id))
+        if name := request.POST.get("attend"):
+            try:
+                attend(event_id, name, authentication.find_credentials(request, aggregate, name) or credentials)
+            except NotFree as exc:
+                raise Conflict(str(HAS_OTHER_MEETING)) from exc
             return HttpResponseRedirect(event_path(event_id))
         require_organizer(request, aggregate.event)
         if name := request.POST.get("renew"):
