@@ -16,6 +16,7 @@ def user_etag(user: User) -> str:
             sync_status={},
             accounts=(),
             feed_secret="",
+            language="",
             new_email="",
             old_email="",
             unknown_fields={},

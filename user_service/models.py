@@ -78,6 +78,7 @@ class User:
             use `has_calendar` to learn whether there are any.
         accounts: The accounts at OpenID providers that can log in as this user.
         feed_secret: The secret in the URL of the user's bookings feed.
+        language: That of the browser at the last login, for emails. Empty if the user has never logged in.
         new_email: The email to which `change_email` is moving the user.
         old_email: While this user is an incomplete copy that `change_email` made, the email of the original.
         unknown_fields: Fields that a later release has stored. They are written back, but never shown.
@@ -97,6 +98,7 @@ class User:
     sync_status: Mapping[str, Any] = field(default_factory=dict)
     accounts: tuple[str, ...] = ()
     feed_secret: str = ""
+    language: str = ""
     new_email: str = ""
     old_email: str = ""
     unknown_fields: Mapping[str, Any] = field(default_factory=dict)
@@ -142,6 +144,8 @@ class User:
             data["accounts"] = self.accounts
         if self.feed_secret:
             data["feed"] = self.feed_secret
+        if self.language:
+            data["language"] = self.language
         if self.new_email:
             data["new_email"] = self.new_email
         if self.old_email:
@@ -190,6 +194,7 @@ def decode_user(email: str, record: bytes) -> User:
         sync_status=data.pop("calendars", {}),
         accounts=tuple(data.pop("accounts", ())),
         feed_secret=data.pop("feed", ""),
+        language=data.pop("language", ""),
         new_email=data.pop("new_email", ""),
         old_email=data.pop("old_email", ""),
         unknown_fields=data,

@@ -7,6 +7,7 @@ from django.conf import settings
 
 from common.api.validators import validate_new_timezone
 from common.audit import add_request_object
+from common.web.i18n import get_language_tag
 from user_service.access.models import Caller, Scope
 from user_service.access.services.scopes import require_any_scope
 from user_service.audit import identify_user
@@ -31,6 +32,8 @@ def create_user(caller: Caller, *, email: str, week: int | None = None, **profil
     if not (is_sign_up and settings.SIGN_UP):
         require_any_scope(caller, [Scope.WRITE_USERS], owner=email)
 
+    if is_sign_up and caller.token:  # the login had no user yet for which to store it
+        profile["language"] = get_language_tag()
     if week is None:
         user = users.create(email=email, **profile)
     else:

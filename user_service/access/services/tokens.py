@@ -3,6 +3,7 @@
 import secrets
 from collections.abc import Collection, Iterable, Iterator
 from contextlib import suppress
+from dataclasses import replace
 from datetime import datetime, timedelta
 from typing import Any
 
@@ -13,6 +14,8 @@ from rest_framework.exceptions import AuthenticationFailed, Throttled
 
 from common import audit
 from common.api import authentication
+from common.api.exceptions import ServiceUnavailable
+from common.web.i18n import get_language_tag
 from user_service.access.crypto import generate_secret, hash_secret, is_well_formed
 from user_service.access.models import Caller, CallerProfile, DescendantPolicy, IssuedToken, Token
 from user_service.access.services.scopes import reject_outsider
@@ -69,7 +72,7 @@ def start_session(caller: Caller, secret: str = "") -> IssuedToken:
     """Create a session with the email and the scopes of a caller. Raise SignUpDisabled or TooManyTokens.
 
     It expires with the caller's token at the latest. If that is a W2Meet token, pass its secret, so that revoking it
-    ends the session too.
+    ends the session too. The active language becomes that of the user's emails.
     """
     assert caller.email is not None, "a program cannot log in"
     reject_outsider(caller)
@@ -88,6 +91,8 @@ def start_session(caller: Caller, secret: str = "") -> IssuedToken:
         ancestor_ids=_build_ancestor_ids(caller) if parent else (),
     )
     _log_change("created", caller, caller.user_id, session.token.id)
+    with suppress(UnknownUser, ServiceUnavailable):  # neither must prevent the login
+        users.transform(caller.email, lambda user: replace(user, language=get_language_tag()))
     return session
 
 

@@ -11,12 +11,15 @@ from dataclasses import replace
 from email.message import EmailMessage
 from urllib.parse import quote
 
+from django.utils.translation import gettext, override
+
 from common import ical
 from common.api.emails import to_ascii_email
 from common.clock import current_minute
 from common.domain.timezones import DAY_MINUTES, get_timezone, to_local
 from common.optional_apps import is_enabled
 from common.web.formatting import format_day, format_time_of_day
+from common.web.i18n import BRITISH, translate_message
 from user_service.audit import identify_user
 from user_service.contrib.calendars import alerts, store
 from user_service.contrib.calendars.coverage import compute_coverage
@@ -75,22 +78,27 @@ def _replace_alert(user: User, calendar: Calendar, old: Alert, new: Alert) -> bo
 
 
 def _build_message(user: User, calendar: Calendar, alert: Alert) -> EmailMessage:
-    """The email is in English, because a user has no stored language."""
+    message = emails.start_message(to_ascii_email(user.email), ical.build_uid(user.id, calendar.name, str(alert.since)))
+    with override(user.language or BRITISH):
+        emails.set_content(message, _build_content(user, calendar))
+    return message
+
+
+def _build_content(user: User, calendar: Calendar) -> Content:
     now, coverage = current_minute(), compute_coverage(calendar)
-    consequence = "You aren’t offered for meetings until you mend or remove this calendar."
+    consequence = gettext("You aren’t offered for meetings until you mend or remove this calendar.")
     if coverage.expires_at and not coverage.find_gap(now, now + 1):
         time = to_local(coverage.expires_at, get_timezone(user.timezone))
         deadline = f"{format_day(time)}, {format_time_of_day(time)} ({user.timezone})"
-        consequence = f"Mend or remove this calendar by {deadline}, or you will no longer be offered for meetings."
+        consequence = gettext(
+            "Mend or remove this calendar by %(deadline)s, or you will no longer be offered for meetings."
+        ) % {"deadline": deadline}
     page_url = build_public_url(None, f"/week/{quote(user.email, safe='@')}/calendars")
-    title = f"W2Meet can’t read your calendar “{calendar.name}”"
-    content = Content(
+    title = gettext("W2Meet can’t read your calendar “%(name)s”") % {"name": calendar.name}
+    return Content(
         subject=title,
         title=title,
-        summary=f"{calendar.sync_error}\n{consequence}",
-        buttons=[Link("Check your calendars", page_url)] if is_enabled("pages") else [],
-        footnote="We won’t email you about this calendar again until it has worked in between.",
+        summary=f"{translate_message(calendar.sync_error)}\n{consequence}",
+        buttons=[Link(gettext("Check your calendars"), page_url)] if is_enabled("pages") else [],
+        footnote=gettext("We won’t email you about this calendar again until it has worked in between."),
     )
-    message = emails.start_message(to_ascii_email(user.email), ical.build_uid(user.id, calendar.name, str(alert.since)))
-    emails.set_content(message, content)
-    return message

@@ -16,7 +16,7 @@ from tests.support.servers import eventually
 from tests.support.stub_server import respond_with
 from tests.support.unread_time import ANN, HEALTHY_FEED, NOT_FOUND, feed_server, later
 from user_service.contrib.notifications import tasks
-from user_service.store import keys
+from user_service.store import keys, users
 
 pytestmark = pytest.mark.usefixtures("ann", "oauth_settings", "calendar_keys")
 
@@ -201,3 +201,13 @@ def test_email_waits_for_the_end_of_an_outage_of_the_mail_server(client, feed, s
     smtp.replies.clear()
 
     assert len(send()) == 1
+
+
+def test_email_is_in_the_language_of_her_last_login(client, feed, send):
+    users.update(ANN, lambda user: {"language": "de"})
+    respond(client, feed, REJECTED)
+
+    [email] = send()
+
+    assert email["Subject"] == "W2Meet kann deinen Kalender „work“ nicht lesen"
+    assert get_work_calendar(client)["reason"] not in email.get_body(("plain",)).get_content()

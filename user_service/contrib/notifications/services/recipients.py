@@ -1,6 +1,6 @@
-"""Which users get emails without subscribing, and which dates and time zone each recipient has."""
+"""Which users get emails without subscribing, and which dates, time zone and language each recipient has."""
 
-from collections.abc import Collection
+from collections.abc import Collection, Mapping
 from dataclasses import replace
 from datetime import date
 from typing import NamedTuple
@@ -12,7 +12,7 @@ from user_service.contrib.events.identifiers import hash_key
 from user_service.contrib.events.models import EventAggregate, Owner, Participant, Slot
 from user_service.contrib.events.models.attendance import compute_upcoming_left_out
 from user_service.contrib.events.services.ownership import get_existing_owners, is_organizers_own, without_borrowed_key
-from user_service.models import decode_user
+from user_service.models import User, decode_user
 from user_service.store import users
 
 
@@ -52,7 +52,19 @@ def with_reserved_users(old: EventAggregate, new: EventAggregate) -> EventAggreg
 
 
 def get_account_timezones(aggregate: EventAggregate, addresses: Collection[str]) -> dict[str, str]:
-    """Return the time zone of the user who reads each address: the owner of its response, or else its own user.
+    return {address: user.timezone for address, user in get_accounts(aggregate, addresses).items()}
+
+
+def with_account_languages(languages: Mapping[str, str], accounts: Mapping[str, User]) -> dict[str, str]:
+    """Replace the language of each address with that of its user's last login.
+
+    An event stores the language of the browser that has added the address, which may be someone else's.
+    """
+    return {**languages, **{address: user.language for address, user in accounts.items() if user.language}}
+
+
+def get_accounts(aggregate: EventAggregate, addresses: Collection[str]) -> dict[str, User]:
+    """Return the user who reads each address: the owner of its response, or else its own user.
 
     The address of a guest's response is omitted, as is any other that leads to no user.
     """
@@ -64,8 +76,8 @@ def get_account_timezones(aggregate: EventAggregate, addresses: Collection[str])
             emails[address] = participant.owner.email if participant.owner else ""
     user_emails = list(filter(None, set(emails.values())))
     records = zip(user_emails, users.get_records(user_emails), strict=True)
-    timezones = {email: decode_user(email, record).timezone for email, record in records if record}
-    return {address: timezones[email] for address, email in emails.items() if email in timezones}
+    by_email = {email: decode_user(email, record) for email, record in records if record}
+    return {address: by_email[email] for address, email in emails.items() if email in by_email}
 
 
 def get_participants(aggregate: EventAggregate, email: str) -> dict[str, Participant]:
