@@ -5,6 +5,8 @@ import resource
 from collections.abc import Iterator
 from contextlib import contextmanager
 
+import pytest
+
 from tests.support.servers import Redis, eventually
 
 FREE_BYTES = 500_000
@@ -27,6 +29,8 @@ def slow_down_rewrites(redis: Redis, seconds: float) -> None:
 @contextmanager
 def no_room_for_a_rewrite(redis: Redis) -> Iterator[None]:
     """Limit the size of Redis's files, so that it accepts writes, but cannot write a copy of its data."""
+    if not (redis.folder / "appendonlydir").exists():
+        pytest.skip("Redis 6.2 appends to the file with the copy, so it would accept no writes")
     assert redis.process
     with redis.client() as client:
         client.set("ballast", os.urandom(2 * FREE_BYTES))
