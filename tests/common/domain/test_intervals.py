@@ -2,7 +2,7 @@
 
 import pytest
 
-from common.domain.intervals import Interval, merge, pack, subtract, unpack_between
+from common.domain.intervals import Interval, clip, merge, pack, subtract, unpack_between
 
 STORED = [(10, 20), (30, 40), (50, 60)]
 
@@ -43,3 +43,13 @@ def test_merge_joins_touching_and_contained_intervals_and_drops_empty_ones() -> 
 )
 def test_subtract_leaves_no_empty_intervals(busy: list[Interval], expected: tuple[Interval, ...]) -> None:
     assert subtract([(10, 20)], busy) == expected
+
+
+@pytest.mark.parametrize("count", [384, 385, 432, 1000])
+def test_unpack_between_finds_every_range_in_a_long_text(count: int) -> None:
+    stored = [(10 * number + 10, 10 * number + 17) for number in range(count)]
+    text = pack(stored)
+
+    for start in range(0, 10 * count + 30, 5):
+        for end in (start + 1, start + 5, start + 700):
+            assert list(unpack_between(text, start, end)) == clip(stored, start, end)

@@ -1,7 +1,9 @@
 """Tells a meeting's own copy, which an accepted invitation puts into a user's calendar, from other busy time."""
 
+from bisect import bisect_left, bisect_right
 from collections import Counter
 from collections.abc import Sequence
+from operator import itemgetter
 
 from common.domain.intervals import Interval, Intervals, merge, subtract
 from user_service.contrib.calendars.models import Calendar
@@ -29,13 +31,20 @@ def exclude_copies(
         reserved: The slots of all the user's meetings. A long busy interval that consists of these is no absence.
     """
     own_slots = Counter(slots) | Counter({slot for _, slot in past_slots})
+    if not own_slots:
+        return calendar.busy
     appointments = Counter(calendar.get_appointments(own_slots))
+    # A calendar can have thousands of intervals before and after the meeting, which stay as they are.
+    first = bisect_left(calendar.busy, min(start for start, _ in own_slots), key=itemgetter(1))
+    after_last = bisect_right(calendar.busy, max(end for _, end in own_slots), key=itemgetter(0))
+    nearby = calendar.busy[first:after_last]
 
     outdated = merge(slot for changed_at, slot in past_slots if (calendar.as_of or 0) <= changed_at)
-    busy = subtract(calendar.busy, outdated)
+    busy = subtract(nearby, outdated)
     copies = merge(slot for slot in slots if slot in appointments or not subtract([slot], busy))
 
-    long_intervals = [(start, end) for start, end in calendar.busy if end - start >= SHORTEST_DAY_MINUTES]
+    long_intervals = [(start, end) for start, end in nearby if end - start >= SHORTEST_DAY_MINUTES]
     explained = merge([*reserved, *own_slots, *appointments]) if long_intervals else ()
     absences = [interval for interval in long_intervals if subtract([interval], explained)]
-    return merge([*subtract(busy, copies), *(appointments - own_slots), *absences])
+    remaining = merge([*subtract(busy, copies), *(appointments - own_slots), *absences])
+    return (*calendar.busy[:first], *remaining, *calendar.busy[after_last:])

@@ -6,6 +6,7 @@ The user's record holds the merged busy times of all their calendars. It is upda
 import time
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
+from itertools import chain
 from typing import Any, NamedTuple
 
 from common.api.exceptions import Conflict
@@ -205,7 +206,7 @@ def _build_change_commands(user: User, calendars: CalendarsByName, name: str, ne
     if exceeds_calendar_limit(new_calendars, calendars):
         raise TooManyCalendars
 
-    busy = merge(interval for calendar in new_calendars.values() for interval in calendar.busy)
+    busy = merge(chain.from_iterable(calendar.busy for calendar in new_calendars.values()))
     sync_status = summarize_sync_status(new_calendars.values())
     save_user = _build_user_command(replace(user, packed_busy=pack(busy)), sync_status)
 

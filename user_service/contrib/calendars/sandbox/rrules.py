@@ -13,7 +13,7 @@ from dateutil import rrule
 from common.domain.timezones import DAY
 from user_service.contrib.calendars.sandbox.times import DateOrTime
 
-# Enough for every half hour of the sync window.
+# Enough for every half hour of the shortest sync window.
 MAX_OCCURRENCES = 20_000
 
 _FREQUENCIES = {
@@ -89,14 +89,26 @@ class RecurrenceRule:
             dtstart -= timedelta((start.weekday() - self.week_start) % 7)
         if not self.count and dtstart < earliest:
             dtstart = self._skip_ahead(dtstart, earliest)
+        repeats_weekly = self.frequency in (rrule.WEEKLY, rrule.DAILY) and filters.keys() <= {"byweekday"}
+        if repeats_weekly and self.interval < (until - dtstart) // _FIXED_PERIODS[rrule.WEEKLY]:
+            # Most series are like this. Repeating their first period is several times as fast as dateutil.
+            period = timedelta(weeks=self.interval)
+            first = [value for value in self._search(dtstart, dtstart + period, filters) if value < dtstart + period]
+            shifts = (number * period for number in range((until - dtstart) // period + 1))
+            values: Iterator[datetime] = (value + shift for shift in shifts for value in first)
+        else:
+            values = self._search(dtstart, until, filters)
+        occurrences = islice((value for value in values if start <= value <= until), self.count)
+        return (occurrence for occurrence in occurrences if occurrence >= earliest)
+
+    def _search(self, dtstart: datetime, until: datetime, filters: dict[str, Any]) -> Iterator[datetime]:
         # dateutil searches for the next occurrence up to the year 9999, which takes seconds if there is none, as for 30
         # February. The Gregorian calendar repeats every 400 years, so shift the search close to that year.
         shift = (MAXYEAR - until.year) // 400 * _GREGORIAN_CYCLE
         shifted = rrule.rrule(
             self.frequency, dtstart + shift, self.interval, self.week_start, until=until + shift, **filters
         )
-        occurrences = islice((value - shift for value in shifted if value - shift >= start), self.count)
-        return (occurrence for occurrence in occurrences if occurrence >= earliest)
+        return (value - shift for value in shifted)
 
     def _get_explicit_filters(self, start: datetime) -> dict[str, Any]:
         """Return the filters with the days that `start` implies, so that the expansion can begin on another date."""

@@ -164,14 +164,18 @@ def _normalize_offset_line(match: re.Match[bytes]) -> bytes:
 
 def to_utc(value: datetime) -> datetime:
     """Convert to UTC. A time in a daylight saving gap uses the offset before the gap (RFC 5545, section 3.3.5)."""
-    naive = value.replace(tzinfo=None)
     offset = _get_constant_offset(value.tzinfo, value.date())
     if offset is None:
         in_utc = value.astimezone(UTC)
-        if in_utc.astimezone(value.tzinfo).replace(tzinfo=None) == naive:
+        if in_utc.astimezone(value.tzinfo).replace(tzinfo=None) == value.replace(tzinfo=None):
             return in_utc
         offset = (value - DAY).utcoffset() or timedelta()
-    return (naive - offset).replace(tzinfo=UTC)
+    return with_tzinfo(value, UTC) - offset
+
+
+def with_tzinfo(value: datetime, tz: tzinfo | None) -> datetime:
+    """Like `value.replace(tzinfo=tz)`, but several times as fast. This runs for every occurrence."""
+    return datetime.combine(value, value.time(), tz)
 
 
 @functools.lru_cache(maxsize=1 << 14)
