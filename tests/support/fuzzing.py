@@ -91,7 +91,7 @@ def before_call(context: HookContext, case: Case[Any], kwargs: dict[str, Any]) -
     if "email" in case.path_parameters and case.meta.phase.name != "stateful":
         _restore_user(case)
     if case.path.endswith("/busy"):
-        case.query.pop("start", None)  # the default end is in 400 days
+        case.query.pop("start", None)  # the default end is in 732 days
     for values in (case.query, case.body, case.path_parameters):
         if isinstance(values, dict):
             values.update(_fix_strings(values))

@@ -56,7 +56,7 @@ def test_killed_workers_neither_lose_nor_duplicate_calendars(store: Redis) -> No
         for email in left:
             work = session.get(f"{users.url}/users/{email}/calendars/work", timeout=30).json()
             assert work["unread_events"] == 0
-            assert 56 <= work["busy_count"] <= 59  # once a week, until 400 days ahead
+            assert 103 <= work["busy_count"] <= 106  # once a week, until 732 days ahead
         assert session.get(f"{gone}/calendars", timeout=30).status_code == 404
     with store.client() as client:
         keys = {key.decode() for key in client.scan_iter()}

@@ -14,22 +14,18 @@ from bisect import bisect_left, bisect_right
 from collections import Counter
 from collections.abc import Iterable
 from operator import itemgetter
-from typing import Any, NamedTuple
+from typing import Any
 
 import orjson
 
-from common.domain.intervals import FOREVER, Interval, Intervals
+from common.domain.intervals import Interval, Intervals
 
 # Per calendar. The time of any further appointments is still busy, as in a source that has only merged busy time.
-MAX_APPOINTMENTS = 20_000
+MAX_APPOINTMENTS = 40_000
 
-
-class Appointment(NamedTuple):
-    """An occurrence of a vevent. `uid` stands for its UID, and is None if an earlier release did not store it."""
-
-    start: int
-    end: int
-    uid: str | None
+# An occurrence of a vevent: its start, its end, and a value that stands for its UID. That is None if an earlier release
+# did not store it. A named tuple would make the sync of a busy calendar measurably slower.
+Appointment = tuple[int, int, str | None]
 
 
 def digest_uid(uid: str) -> str:
@@ -39,7 +35,9 @@ def digest_uid(uid: str) -> str:
 
 def list_times(appointments: Iterable[Appointment]) -> list[Interval]:
     """Return the sorted times of appointments, each once for every UID. An unknown UID may be any of the others."""
-    distinct = set(appointments)
+    distinct = dict.fromkeys(appointments)  # keeps their order, in which they are sorted much faster
+    if all(uid is not None for _, _, uid in distinct):
+        return sorted((start, end) for start, end, _ in distinct)
     identified = Counter((start, end) for start, end, uid in distinct if uid is not None)
     unidentified = Counter((start, end) for start, end, uid in distinct if uid is None)
     return sorted((identified | unidentified).elements())
@@ -53,10 +51,10 @@ def pack_appointments(times: Iterable[Interval], busy: Intervals) -> str:
 
 def pack_with_uids(appointments: Iterable[Appointment], busy: Intervals) -> str:
     """Like `pack_appointments`, for one calendar of an account."""
-    distinct = dict.fromkeys(appointment for appointment in appointments if appointment.start < appointment.end)
+    distinct = dict.fromkeys(appointment for appointment in appointments if appointment[0] < appointment[1])
     kept = sorted(distinct, key=itemgetter(0, 1))[:MAX_APPOINTMENTS]
     layouts = _build_layouts([(start, end) for start, end, _ in kept], busy)
-    return _compress([*layouts, [appointment.uid for appointment in kept]]) if kept else ""
+    return _compress([*layouts, [uid for _, _, uid in kept]]) if kept else ""
 
 
 def unpack_appointments(text: str, busy: Intervals, during: Iterable[Interval]) -> Intervals:
@@ -68,40 +66,46 @@ def unpack_appointments(text: str, busy: Intervals, during: Iterable[Interval]) 
     }
     if not text or not indexes:
         return ()
-    layouts = _decompress(text)
-    appointments = []
-    for index in sorted(indexes):
-        end, busy_end = busy[index]
-        layout = layouts[index]
-        for gap, length in zip(layout[::2], layout[1::2], strict=True):
-            start = end + gap
-            end = start + length if length else busy_end
-            appointments.append((start, end))
-    return tuple(appointments)
+    return tuple(_read_layouts(_decompress(text), busy, sorted(indexes)))
 
 
 def unpack_with_uids(text: str, busy: Intervals) -> list[Appointment]:
     """Decode the result of `pack_with_uids`, or what an earlier release has stored without UIDs."""
-    times = unpack_appointments(text, busy, [(0, FOREVER)])
-    if not times:
+    if not text:
         return []
-    [uids] = _decompress(text)[len(busy) :] or [[None] * len(times)]
-    return [Appointment(start, end, uid) for (start, end), uid in zip(times, uids, strict=True)]
+    layouts = _decompress(text)
+    times = _read_layouts(layouts, busy, range(len(busy)))
+    [uids] = layouts[len(busy) :] or [[None] * len(times)]
+    return [(start, end, uid) for (start, end), uid in zip(times, uids, strict=True)]
 
 
 def _build_layouts(sorted_times: Iterable[Interval], busy: Intervals) -> list[list[int]]:
     layouts: list[list[int]] = [[] for _ in busy]
-    previous_end = 0
+    index = -1
+    previous_end = busy_end = 0
     for start, end in sorted_times:
-        index = bisect_right(busy, start, key=itemgetter(1))
-        busy_start, busy_end = busy[index]
-        layouts[index] += start - max(busy_start, previous_end), 0 if end == busy_end else end - start
+        while start >= busy_end:
+            index += 1
+            previous_end, busy_end = busy[index]
+        layouts[index] += start - previous_end, 0 if end == busy_end else end - start
         previous_end = end
     return layouts
 
 
+def _read_layouts(layouts: list[list[int]], busy: Intervals, indexes: Iterable[int]) -> list[Interval]:
+    times = []
+    for index in indexes:
+        end, busy_end = busy[index]
+        numbers = iter(layouts[index])
+        for gap in numbers:
+            start, length = end + gap, next(numbers)
+            end = start + length if length else busy_end
+            times.append((start, end))
+    return times
+
+
 def _compress(lists: list[Any]) -> str:
-    return base64.b64encode(zlib.compress(orjson.dumps(lists), zlib.Z_BEST_COMPRESSION)).decode()
+    return base64.b64encode(zlib.compress(orjson.dumps(lists))).decode()
 
 
 def _decompress(text: str) -> list[Any]:

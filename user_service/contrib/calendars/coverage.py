@@ -69,7 +69,7 @@ def compute_coverage(calendar: Calendar) -> Coverage:
         return Coverage(is_unread=True)
 
     oldest_read = min(minute for minute in read_times if minute is not None)
-    _, until = compute_sync_window(oldest_read)
+    _, until = compute_sync_window(oldest_read, calendar.days_ahead)
     # The `covers` of a file can also end where its provider stops publishing, which is all that there is to read.
     if calendar.kind in ACCOUNT_KINDS and calendar.covers:
         until = min(until, calendar.covers[1])

@@ -22,7 +22,10 @@ MAX_CALENDARS = 20  # per user
 MAX_SELECTED_CALENDARS = 50  # per account: the limit of one free/busy query at Google
 # The sync window, relative to today.
 DAYS_BACK = 1
-DAYS_AHEAD = 400
+DAYS_AHEAD = 732  # for a series of a year that starts within a year
+# For a calendar that would exceed a limit with DAYS_AHEAD. Releases up to 2.0 read every calendar this far.
+MIN_DAYS_AHEAD = 400
+MIN_WINDOW_MINUTES = (DAYS_BACK + MIN_DAYS_AHEAD + 1) * DAY_MINUTES
 # The fraction of a delay that is added at random, so that calendars are not all synced at once.
 JITTER = 0.1
 
@@ -124,8 +127,8 @@ class SyncState:
         caldav_state: The discovery result and the sync tokens of the CalDAV client.
         timezone: The user's time zone when `caldav_state` was stored.
         encrypted_names: The calendars that a CalDAV server lists, and the selected ones that it does not.
-        full_sync_due: When Google is next queried for the whole window, in seconds since the epoch. None until a
-            full sync has been complete.
+        full_sync_due: When Google or Microsoft is next asked for the whole window, in seconds since the epoch.
+            None until a full sync has been complete.
         unknown_fields: Top-level JSON keys that a later release has stored. `encode` preserves them.
         unknown_notes: Such keys inside the JSON object `notes`. `encode` preserves them too.
     """
@@ -224,10 +227,10 @@ class Alert(NamedTuple):
     retry_at: int = 0
 
 
-def compute_sync_window(now: int) -> Interval:
+def compute_sync_window(now: int, days_ahead: int = DAYS_AHEAD) -> Interval:
     """Return the interval that a sync at this minute reads. It consists of whole UTC days, so it moves once a day."""
     today = now // DAY_MINUTES * DAY_MINUTES
-    return today - DAYS_BACK * DAY_MINUTES, today + (DAYS_AHEAD + 1) * DAY_MINUTES
+    return today - DAYS_BACK * DAY_MINUTES, today + (days_ahead + 1) * DAY_MINUTES
 
 
 def build_generation() -> str:
@@ -248,6 +251,8 @@ class Calendar:
         owner: The user's addresses in this calendar, comma-separated, if they differ from the user's email.
         account: The email of the connected Google or Microsoft account.
         as_of: The time of the last successful sync.
+        days_ahead: How far the sync at `as_of` has tried to read.
+        oversized_until: Before this minute, syncs read only MIN_DAYS_AHEAD, because DAYS_AHEAD has exceeded a limit.
         covers: The interval for which the busy times are known.
         pushed_intervals: What `busy` is resolved from, if it was pushed with dates. Otherwise empty.
         packed_appointments: Use `get_appointments` and `with_busy`. Empty if the source has only merged busy time. None
@@ -261,7 +266,7 @@ class Calendar:
             upload removes everything from the file that busy times do not depend on.
         validators: The ETag and Last-Modified headers of a feed, for conditional requests.
         digest: The version of the time zone rules with which W2Meet parsed it. For a feed, the other parameters of its
-            last sync follow, and a hash of its content.
+            last sync follow, and a hash of its content. For Microsoft, those of its last full sync follow.
         sync_state_json: Use `sync_state`.
         unknown_fields: Fields that a later release has stored. They are preserved, but never shown.
     """
@@ -278,6 +283,8 @@ class Calendar:
     account: str = ""
     as_of: int | None = None
     next_sync: int | None = None
+    days_ahead: int = MIN_DAYS_AHEAD
+    oversized_until: int = 0
     covers: Interval | None = None
     busy: Intervals = ()
     pushed_intervals: pushed.PushedIntervals = ()
@@ -395,6 +402,10 @@ class Calendar:
             record[key] = checksum, self.packed_appointments
         if self.pushed_intervals:
             record["pushed"] = checksum, self.pushed_intervals
+        if self.days_ahead != MIN_DAYS_AHEAD:
+            record["days_ahead"] = checksum, self.days_ahead
+        if self.oversized_until:
+            record["oversized_until"] = self.oversized_until
         if self.missing_as_of:
             record["missing_as_of"] = self.as_of, self.missing_as_of
         if self.alert:
@@ -421,6 +432,10 @@ class Calendar:
         checksum, pairs = stored.pop("pushed", (None, ()))
         if checksum == current_checksum:  # 1.26 keeps the key when it stores another push
             values["pushed_intervals"] = tuple((_decode_boundary(start), _decode_boundary(end)) for start, end in pairs)
+        checksum, days_ahead = stored.pop("days_ahead", (None, None))
+        if checksum == current_checksum:  # 2.0 keeps the key when it syncs the calendar
+            values["days_ahead"] = days_ahead
+        values["oversized_until"] = stored.pop("oversized_until", 0)
         as_of, missing_as_of = stored.pop("missing_as_of", (None, ()))
         if as_of == values["as_of"]:  # 1.26 keeps the key when it syncs the account
             values["missing_as_of"] = tuple(missing_as_of)

@@ -3,24 +3,23 @@
 Untrusted content is fetched and parsed in the sandbox. Nothing here writes to the store: `tasks` saves the result.
 """
 
-import hashlib
 import logging
 import math
 import os
 import secrets
 import time
-from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
-from itertools import islice, starmap
-from typing import Any
+from itertools import islice
 
 from django.conf import settings
 
 from common.clock import current_minute
-from common.domain.intervals import FOREVER, Intervals, clip, merge
+from common.domain.intervals import clip
 from common.domain.timezones import DAY_MINUTES, RULES_VERSION
 from user_service.contrib.calendars import alerts
-from user_service.contrib.calendars.appointments import Appointment, list_times, pack_with_uids, unpack_with_uids
+from user_service.contrib.calendars.accounts import SyncedTimes, get_stored_times, hash_id, merge_account
+from user_service.contrib.calendars.appointments import list_times
 from user_service.contrib.calendars.connect.providers import get_oauth_app
 from user_service.contrib.calendars.coverage import compute_coverage, is_blocking
 from user_service.contrib.calendars.crypto import (
@@ -34,14 +33,17 @@ from user_service.contrib.calendars.crypto import (
 from user_service.contrib.calendars.exceptions import ProviderNotConfigured
 from user_service.contrib.calendars.models import (
     ACCOUNT_KINDS,
+    DAYS_AHEAD,
     JITTER,
+    MIN_DAYS_AHEAD,
+    MIN_WINDOW_MINUTES,
     Calendar,
     CalendarCredentials,
     CalendarKind,
     CalendarState,
     MissingCalendar,
-    RemoteBusyTimes,
     SyncState,
+    compute_sync_window,
 )
 from user_service.contrib.calendars.sandbox import files
 from user_service.contrib.calendars.sandbox.clients import caldav, feed, http, oauth, oauth_busy_times
@@ -57,9 +59,7 @@ from user_service.contrib.calendars.sandbox.exceptions import (
     TransientSyncError,
     UserActionRequired,
 )
-from user_service.contrib.calendars.sandbox.recurrence import MAX_BUSY_TIMES
-from user_service.contrib.calendars.sandbox.runner import SandboxTask, run_in_sandbox
-from user_service.contrib.calendars.services import get_sync_window
+from user_service.contrib.calendars.sandbox.runner import CPU_SECONDS, SandboxTask, run_in_sandbox
 from user_service.models import User
 
 MAX_BACKOFF_MINUTES = 6 * 60
@@ -68,6 +68,15 @@ EXPIRY_BACKOFF_MINUTES = 60
 DECRYPTION_RETRY_MINUTES = 50  # with the jitter, a calendar recovers within an hour after its key is back
 MAX_COUNTED_FAILURES = 10  # caps `Calendar.failures`, the exponent of the backoff
 MAX_STORED_FILE_BYTES = 1 << 20  # of an upload, reduced and compressed
+OVERSIZED_MINUTES = 7 * DAY_MINUTES  # after this time, the whole window is tried again
+
+# Parts of the messages about those limits that a shorter window can keep.
+_WINDOW_LIMITS = (
+    " separate busy times.",
+    f"It took longer than {CPU_SECONDS} s.",
+    " too much memory ",
+    caldav.TOO_LARGE,
+)
 
 SERVER_BUSY = "W2Meet was too busy to read it, and will try again soon."
 
@@ -75,17 +84,31 @@ logger = logging.getLogger(__name__)
 
 
 def sync(calendar: Calendar, user: User) -> Calendar:
-    """Return the calendar with new busy times, or with the error and its old busy times, and its next sync time."""
+    """Return the calendar with new busy times, or with the error and its old busy times, and its next sync time.
+
+    If the whole window exceeds a limit, return the calendar as it was, due at once for a shorter one. Reading both in
+    one sync could outlast its lease.
+    """
     calendar = reencrypt(calendar)  # or saving the result could undo a concurrent `reencrypt_calendars`
-    start, end = get_sync_window()
+    started_at = current_minute()
+    can_shorten = calendar.oversized_until <= started_at
+    days_ahead = DAYS_AHEAD if can_shorten else MIN_DAYS_AHEAD
     try:
-        synced = SYNC_FUNCTIONS[calendar.kind](calendar, user, start, end)
+        synced = SYNC_FUNCTIONS[calendar.kind](calendar, user, *compute_sync_window(started_at, days_ahead))
     except SyncError as exc:
+        if can_shorten and _exceeds_limit(exc.reason):
+            return _shorten_window(exc.calendar or calendar)
         return _schedule_retry(exc.calendar or calendar, exc)
+    if can_shorten and any(_exceeds_limit(missing.reason) for missing in synced.missing):
+        return _shorten_window(replace(calendar, secret=synced.secret))
 
     now = current_minute()
     missing_as_of = synced.missing_as_of if calendar.kind in ACCOUNT_KINDS else ()
-    synced = replace(synced, state=CalendarState.OK, reason="", as_of=now, missing_as_of=missing_as_of)
+    if missing_as_of:  # these calendars have only been read as far as before
+        days_ahead = min(days_ahead, calendar.days_ahead)
+    synced = replace(
+        synced, state=CalendarState.OK, reason="", as_of=now, missing_as_of=missing_as_of, days_ahead=days_ahead
+    )
 
     delay = DAY_MINUTES if calendar.kind == CalendarKind.UPLOAD else settings.CALENDAR_SECONDS / 60
     failures = 0
@@ -94,8 +117,17 @@ def sync(calendar: Calendar, user: User) -> Calendar:
     if synced.failures > calendar.failures or is_blocking(synced, now):
         delay = min(2**calendar.failures, delay)
         failures = min(calendar.failures + 1, MAX_COUNTED_FAILURES)
-    not_before = synced.next_sync or 0  # `_merge_account` sets it from a server's Retry-After
+    not_before = synced.next_sync or 0  # `merge_account` sets it from a server's Retry-After
     return replace(synced, failures=failures, next_sync=max(not_before, now + _add_jitter(delay)))
+
+
+def _exceeds_limit(reason: str) -> bool:
+    return any(part in reason for part in _WINDOW_LIMITS)
+
+
+def _shorten_window(calendar: Calendar) -> Calendar:
+    now = current_minute()
+    return replace(calendar, oversized_until=now + OVERSIZED_MINUTES, next_sync=now)
 
 
 def _schedule_retry(calendar: Calendar, error: SyncError) -> Calendar:
@@ -148,11 +180,12 @@ def sync_file(calendar: Calendar, user: User, start: int, end: int) -> Calendar:
     [result], [reduced_file] = _parse_in_sandbox(files.parse_compressed_file, calendar.cached_content, options)
     if result["error"]:
         raise CalendarParseError(result["error"])
+    times = SyncedTimes.from_json(result["busy"], result["unread_events"], result["appointments"])
     return replace(
-        calendar.with_busy(_to_intervals(result["busy"]), list_times(starmap(Appointment, result["appointments"]))),
+        calendar.with_busy(times.busy, list_times(times.appointments)),
         covers=(start, result["covers_until"]),
         cached_content=reduced_file,
-        unread_events=result["unread_events"],
+        unread_events=times.unread_events,
     )
 
 
@@ -198,9 +231,19 @@ def sync_caldav(calendar: Calendar, user: User, start: int, end: int) -> Calenda
     not_listed = RetryableSyncError(NOT_LISTED.format(server=calendar.host))
     failed_urls = errors.keys() - account["event_counts"].keys()  # the others have arrived in part
     caldav_state = caldav.AccountState.from_json(account["state"])
-    busy_times = _get_stored_busy_times(calendar, previous_state, names)
+    caldav_json = dict(previous_state.caldav_state or {})  # it may have keys of a later release
+    event_counts = account["event_counts"]
+    is_unchanged = (
+        not (event_counts or errors or unlisted or calendar.missing or calendar.failures)
+        and calendar.state == CalendarState.OK
+        and account["state"].items() <= caldav_json.items()
+        and account["names"] == last_known_names
+    )
+    if is_unchanged:  # the versions in the state also depend on the window
+        return calendar
 
-    if event_counts := account["event_counts"]:
+    busy_times = get_stored_times(calendar, previous_state, names)
+    if event_counts:
         remaining_files = iter(event_files)
         files_by_calendar = [list(islice(remaining_files, count)) for count in event_counts.values()]
         options = _build_parse_options(calendar, user, start, end, caldav_state.location.emails)
@@ -211,11 +254,10 @@ def sync_caldav(calendar: Calendar, user: User, start: int, end: int) -> Calenda
                 failed_urls.add(url)
                 del caldav_state.versions[url]  # so that it is fetched again
             else:
-                fetched = _to_remote_busy_times(result["busy"], result["unread_events"], result["appointments"])
+                fetched = SyncedTimes.from_json(result["busy"], result["unread_events"], result["appointments"])
                 # A calendar that has arrived only in part may lack a series that is already known.
-                busy_times[url] = _add_busy_times(fetched, busy_times[url]) if url in errors else fetched
+                busy_times[url] = fetched.add(busy_times[url]) if url in errors else fetched
 
-    caldav_json = dict(previous_state.caldav_state or {})  # it may have keys of a later release
     caldav_json.update(caldav_state.to_json())
     sync_state = replace(
         previous_state,
@@ -236,7 +278,7 @@ def sync_caldav(calendar: Calendar, user: User, start: int, end: int) -> Calenda
     is_incomplete = was_cut_short and made_progress
     failures = min(calendar.failures + 1, MAX_COUNTED_FAILURES) if is_incomplete else 0
     calendar = replace(calendar, covers=(start, end), cached_content=b"", failures=failures, digest=RULES_VERSION)
-    return _merge_account(calendar, busy_times, errors | dict.fromkeys(unlisted, not_listed), names, sync_state)
+    return merge_account(calendar, busy_times, errors | dict.fromkeys(unlisted, not_listed), names, sync_state)
 
 
 def _get_last_known_names(calendar: Calendar, sync_state: SyncState, user: User) -> caldav.CalendarNames:
@@ -271,7 +313,9 @@ def _fetch_caldav_account(
 def sync_oauth_account(calendar: Calendar, user: User, start: int, end: int) -> Calendar:
     """Fetch the busy times of a Google or Microsoft account. The result also holds any refreshed tokens.
 
-    Google limits the number of requests, so only the next weeks are fetched each time, and the rest once a day.
+    Neither provider tells whether anything has changed, and Google limits the number of requests. So the whole window
+    is fetched once a day. In between, a partial sync fetches only the next weeks from Google, and MIN_DAYS_AHEAD from
+    Microsoft.
     """
     credentials = decrypt_credentials(calendar, user)
     if "refresh_token" not in credentials:
@@ -284,18 +328,26 @@ def sync_oauth_account(calendar: Calendar, user: User, start: int, end: int) -> 
     now = int(time.time())
     sync_state = calendar.sync_state
     calendar_ids = credentials.get("calendars", [oauth.PRIMARY_CALENDAR])
-    busy_times = _get_stored_busy_times(calendar, sync_state, calendar_ids)
-    # A partial sync fetches only the next weeks. It needs a recent full sync of every selected calendar.
+    busy_times = get_stored_times(calendar, sync_state, calendar_ids)
+    is_google = calendar.kind == CalendarKind.GOOGLE
+    digest = "" if is_google else f"{RULES_VERSION} {user.timezone} {calendar.tentative} {calendar.transparent}"
+    # A partial sync needs a recent full sync of every selected calendar, with the same parameters.
     is_partial_sync = (
-        calendar.kind == CalendarKind.GOOGLE
-        and all(_hash_id(calendar_id) in sync_state.remote_calendars for calendar_id in calendar_ids)
+        calendar.digest == digest
+        and all(hash_id(calendar_id) in sync_state.remote_calendars for calendar_id in calendar_ids)
         and now < (sync_state.full_sync_due or 0)
     )
-    fetch_until = start + oauth_busy_times.GOOGLE_QUERY_MINUTES if is_partial_sync else end
+    if is_partial_sync:
+        fetch_until = start + (oauth_busy_times.GOOGLE_QUERY_MINUTES if is_google else MIN_WINDOW_MINUTES)
+    else:  # while a calendar is missing, every sync may be a full one, so it must be no larger than necessary
+        fetch_until = start + MIN_WINDOW_MINUTES if calendar.missing else end
     options = oauth_busy_times.FetchOptions(
         start, fetch_until, user.timezone, calendar.tentative_is_busy, calendar.transparent_is_busy
     )
-    previous_busy = {calendar_id: stored.busy for calendar_id, stored in busy_times.items()}
+    previous_busy = {
+        calendar_id: tuple(clip(stored.busy, start, fetch_until)) if is_google else ()
+        for calendar_id, stored in busy_times.items()
+    }
     account: oauth_busy_times.AccountResult
     account, _ = run_in_sandbox(
         oauth_busy_times.ACCOUNT_TIMEOUT_SECONDS,
@@ -317,22 +369,32 @@ def sync_oauth_account(calendar: Calendar, user: User, start: int, end: int) -> 
         raise error
 
     covers_until = account["covers_until"]
-    if is_partial_sync:
-        if calendar.covers:  # the later busy times of the last full sync still apply
-            covers_until = max(covers_until, calendar.covers[1])
-    else:
+    if not is_partial_sync:
         # An incomplete full sync is repeated. A partial one would clear its errors without fetching what it has missed.
-        is_complete = covers_until == end and not errors
-        sync_state = replace(sync_state, full_sync_due=now + DAY_MINUTES * 60 if is_complete else None)
+        is_complete = fetch_until == end and not errors
+        full_sync_due = _schedule_full_sync(now, start, end, covers_until) if is_complete else None
+        sync_state = replace(sync_state, full_sync_due=full_sync_due)
+    elif calendar.covers:  # the later busy times of the last full sync still apply
+        covers_until = min(max(covers_until, calendar.covers[1]), end)
     for calendar_id, (pairs, unread_events) in account["busy_times"].items():
-        appointments = account["appointments"].get(calendar_id, ())
-        busy_times[calendar_id] = _to_remote_busy_times(pairs, unread_events, appointments)
-    synced = replace(calendar, covers=(start, covers_until))
+        fetched = SyncedTimes.from_json(pairs, unread_events, account["appointments"].get(calendar_id, ()))
+        if is_partial_sync:
+            fetched = fetched.add(busy_times[calendar_id].within(fetch_until, end))
+        busy_times[calendar_id] = fetched
+    synced = replace(calendar, covers=(start, covers_until), digest=digest)
     try:
-        return _merge_account(synced, busy_times, errors, credentials.get("names", {}), sync_state)
+        return merge_account(synced, busy_times, errors, credentials.get("names", {}), sync_state)
     except SyncError as exc:
         exc.calendar = calendar  # keeps the refreshed tokens
         raise
+
+
+def _schedule_full_sync(now: int, start: int, end: int, covers_until: int) -> int | None:
+    """Return when to repeat a full sync that has got as far as `covers_until`, in seconds. None means next time."""
+    if covers_until == end:
+        return now + DAY_MINUTES * 60
+    # An account that is too slow for the second year must not use up the provider's quota.
+    return now + MAX_BACKOFF_MINUTES * 60 if covers_until >= start + MIN_WINDOW_MINUTES else None
 
 
 # The sync function of each kind. It receives the window in minutes since the epoch, and may raise SyncError.
@@ -372,98 +434,5 @@ def _parse_in_sandbox(
     )
 
 
-def _to_intervals(pairs: Sequence[Sequence[int]]) -> Intervals:
-    """Restore the tuples that JSON has turned into lists."""
-    return tuple((start, end) for start, end in pairs)
-
-
-def _to_remote_busy_times(
-    pairs: Sequence[Sequence[int]], unread_events: int, appointments: Iterable[Sequence[Any]]
-) -> RemoteBusyTimes:
-    busy = _to_intervals(pairs)
-    return RemoteBusyTimes(busy, unread_events, pack_with_uids(starmap(Appointment, appointments), busy))
-
-
-def _add_busy_times(fetched: RemoteBusyTimes, known: RemoteBusyTimes) -> RemoteBusyTimes:
-    appointments = [each for part in (fetched, known) for each in unpack_with_uids(part.packed_appointments, part.busy)]
-    return _to_remote_busy_times(merge([*fetched.busy, *known.busy]), fetched.unread_events, appointments)
-
-
 def _deserialize_errors(errors: Mapping[str, SerializedError]) -> dict[str, SyncError]:
     return {calendar_id: SyncError.deserialize(*error) for calendar_id, error in errors.items()}
-
-
-def _get_stored_busy_times(
-    calendar: Calendar, sync_state: SyncState, calendar_ids: Collection[str]
-) -> dict[str, RemoteBusyTimes]:
-    """Return the last synced busy times of these calendars of an account, by id or URL."""
-    stored = sync_state.remote_calendars
-    if calendar.packed_appointments is None:
-        stored = {key: remote._replace(packed_appointments="") for key, remote in stored.items()}
-    # Earlier releases stored only the merged busy times of the account. Use them until each calendar has its own.
-    is_legacy = not stored and calendar.state != CalendarState.WAITING
-    default = RemoteBusyTimes(calendar.busy if is_legacy else (), 0)
-    return {calendar_id: stored.get(_hash_id(calendar_id), default) for calendar_id in calendar_ids}
-
-
-def _merge_account(
-    calendar: Calendar,
-    busy_times: Mapping[str, RemoteBusyTimes],
-    errors: Mapping[str, SyncError],
-    display_names: Mapping[str, str],
-    sync_state: SyncState,
-) -> Calendar:
-    """Return an account with the merged busy times of its calendars. All mappings are by id or URL.
-
-    A calendar in `errors` contributes its last synced busy times, and its `retry_after` delays the next sync.
-
-    Raises:
-        CalendarParseError: There are too many busy times.
-    """
-    start = calendar.covers[0] if calendar.covers else 0
-    remote_calendars = {}
-    all_appointments = []
-    for calendar_id, remote in busy_times.items():
-        busy = tuple(clip(remote.busy, start, FOREVER))
-        appointments = [
-            appointment._replace(start=max(appointment.start, start))
-            for appointment in unpack_with_uids(remote.packed_appointments, remote.busy)
-            if appointment.end > start
-        ]
-        packed_appointments = pack_with_uids(appointments, busy)
-        remote_calendars[_hash_id(calendar_id)] = RemoteBusyTimes(busy, remote.unread_events, packed_appointments)
-        all_appointments += appointments
-    merged = merge(interval for remote in remote_calendars.values() for interval in remote.busy)
-    if len(merged) > MAX_BUSY_TIMES:
-        raise CalendarParseError(f"It has more than {MAX_BUSY_TIMES:,} separate busy times.")
-
-    missing = tuple(
-        MissingCalendar(display_names.get(calendar_id, calendar_id), error.reason)
-        for calendar_id, error in errors.items()
-    )
-    retry_after = max((error.retry_after for error in errors.values()), default=0)
-    missing_as_of = {
-        _hash_id(calendar_id): _get_last_success(calendar, sync_state, _hash_id(calendar_id))
-        for calendar_id in errors
-        if not oauth_busy_times.is_google_holiday_calendar(calendar_id)
-    }
-    calendar = calendar.with_busy(merged, list_times(all_appointments))
-    return replace(
-        calendar.with_sync_state(replace(sync_state, remote_calendars=remote_calendars, missing_as_of=missing_as_of)),
-        missing_as_of=tuple(missing_as_of.values()),
-        unread_events=sum(remote.unread_events for remote in remote_calendars.values()),
-        missing=missing,
-        next_sync=math.ceil((time.time() + retry_after) / 60),
-    )
-
-
-def _get_last_success(account: Calendar, sync_state: SyncState, key: str) -> int | None:
-    """Return when one calendar of an account was last synced without an error, given the state before this sync."""
-    if key not in sync_state.remote_calendars:
-        return None
-    return sync_state.missing_as_of.get(key, account.as_of)
-
-
-def _hash_id(calendar_id: str) -> str:
-    """Return the key of a calendar in `SyncState.remote_calendars`. The id itself may be another person's email."""
-    return hashlib.sha256(calendar_id.encode()).hexdigest()[:16]

@@ -77,7 +77,7 @@ def test_quorum_meets_without_her_and_the_command_says_why():
 @given(
     others=st.sets(st.sampled_from([READ, UNREAD, EXPIRED])),
     has_quorum=st.booleans(),
-    first_day=st.integers(-2, 1) | st.integers(398, 402),
+    first_day=st.integers(-2, 1) | st.integers(730, 734),
     days=st.integers(3, 15),
     timezone=st.sampled_from(["UTC", "Asia/Kathmandu", "Pacific/Kiritimati", "America/St_Johns"]),
     duration=st.sampled_from([15, 60, 200]),
@@ -99,5 +99,5 @@ def test_no_suggestion_is_past_or_in_unread_time(
         assert datetime.fromisoformat(meeting["start"]) >= now
         unread = {UNREAD, EXPIRED} | ({READ} if datetime.fromisoformat(meeting["end"]) > read_until else set())
         assert others & unread <= set(meeting["missing"])
-    if has_quorum or not others or (others == {READ} and first_day < 398):
+    if has_quorum or not others or (others == {READ} and first_day < 730):
         assert result["suggestions"]

@@ -298,7 +298,7 @@ def test_previous_slot_is_not_a_conflict_until_calendars_are_synced_again(
         assert rejected.json()["people"] == [BEN, "cleo@example.org"], "their calendars have another meeting"
 
 
-@time_machine.travel(datetime(2030, 1, 1, tzinfo=UTC))  # calendars are read 400 days ahead
+@time_machine.travel(datetime(2030, 1, 1, tzinfo=UTC))  # calendars are read 732 days ahead
 def test_skipped_date_of_an_accepted_series_can_be_restored(client: APIClient, book: Any) -> None:
     book("seminar", FIRST, **SEMINAR)
     accept(client, "seminar", ANN, BEN)

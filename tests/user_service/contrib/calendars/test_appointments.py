@@ -11,7 +11,6 @@ from tests.support.calendar_reader import sync_file
 from tests.support.work_calendar import build_work_calendar
 from user_service.contrib.calendars.appointments import (
     MAX_APPOINTMENTS,
-    Appointment,
     list_times,
     pack_appointments,
     pack_with_uids,
@@ -34,7 +33,7 @@ def test_unpacking_returns_the_appointments_of_the_overlapping_busy_intervals(
     assert list(unpacked) == sorted(appointment for appointment in appointments if clip(overlapping, *appointment))
 
 
-@given(st.sets(st.builds(lambda times, uid: Appointment(*times, uid), INTERVALS, st.sampled_from(["a", "b", None]))))
+@given(st.sets(st.builds(lambda times, uid: (*times, uid), INTERVALS, st.sampled_from(["a", "b", None]))))
 def test_uids_are_stored_where_a_reader_of_times_ignores_them(appointments):
     times = sorted((start, end) for start, end, _ in appointments)
     busy = merge(times)
@@ -49,7 +48,7 @@ def test_appointment_that_release_1_9_stored_may_have_any_uid():
     stored = unpack_with_uids("eNqLjjbQMTTQAcLYWAASzALm", ((10, 30),))
 
     assert stored == [(10, 20, None), (20, 30, None)]
-    assert list_times([*stored, Appointment(10, 20, "a")]) == [(10, 20), (20, 30)]
+    assert list_times([*stored, (10, 20, "a")]) == [(10, 20), (20, 30)]
 
 
 def test_appointments_of_a_work_calendar_add_less_than_a_fifth_to_its_busy_times() -> None:
@@ -68,7 +67,7 @@ def test_time_of_too_many_appointments_is_still_busy() -> None:
         event(f"DTSTART:20261123T09{minute:02}00Z", "DURATION:PT1M", rule, uid=str(minute)) for minute in range(60)
     ]
 
-    synced = sync_file(calendar(*minutes))
+    synced = sync_file(calendar(*minutes), end="2028-12-01")
 
     assert [end - start for start, end in synced.busy] == days * [60]
     assert 0 < len(synced.get_appointments(synced.busy)) <= MAX_APPOINTMENTS

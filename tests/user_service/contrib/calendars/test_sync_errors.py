@@ -220,7 +220,7 @@ def test_every_google_sync_is_full_while_a_calendar_stays_missing(client: APICli
 
     put(client, WORK, {"kind": "google", "calendars": ["primary"]})
 
-    assert [count_queries_of_a_sync() for _ in range(2)] == [7, 1]
+    assert [count_queries_of_a_sync() for _ in range(2)] == [13, 1]
 
 
 @pytest.mark.long

@@ -1,4 +1,4 @@
-"""The sync window of an unchanged feed always reaches 400 days ahead."""
+"""The sync window of an unchanged feed always reaches 732 days ahead."""
 
 from collections.abc import Iterator
 from datetime import UTC, datetime, timedelta
@@ -16,8 +16,8 @@ from tests.support.stub_server import StubServer, respond_with
 pytestmark = pytest.mark.long
 
 DAYS = 40
-BACK, AHEAD = timedelta(days=1), timedelta(days=400)
-# A Monday. There are three DST transitions in the following 400 days.
+BACK, AHEAD = timedelta(days=1), timedelta(days=732)
+# A Monday. There are four DST transitions in the following 732 days.
 FIRST = datetime(2026, 9, 7, 12, 30, tzinfo=UTC)
 WORK = "/users/ann@example.org/calendars/work"
 EVENTS = """BEGIN:VCALENDAR
@@ -35,7 +35,7 @@ RRULE:FREQ=DAILY;UNTIL=20260925T180000Z
 END:VEVENT
 BEGIN:VEVENT
 UID:once, beyond what is known at first
-DTSTART:20271105T180000Z
+DTSTART:20281005T180000Z
 DURATION:PT1H
 END:VEVENT
 END:VCALENDAR
@@ -53,14 +53,14 @@ def _settings() -> Iterator[None]:
 def expected(start: datetime, end: datetime) -> list[str]:
     """Return the starts of the events between two midnights. Berlin is UTC+2 in summer, otherwise UTC+1."""
     days = [start + timedelta(ahead) for ahead in range((end - start).days)]
-    summers = [("2026-09-01", "2026-10-25"), ("2027-03-28", "2027-10-31")]
+    summers = [("2026-09-01", "2026-10-25"), ("2027-03-28", "2027-10-31"), ("2028-03-26", "2028-10-29")]
     begins = []
     for day in days:
         text = f"{day:%Y-%m-%d}"
         if day.weekday() == 0:
             is_summer = any(first <= text < last for first, last in summers)
             begins.append(f"{text}T0{7 if is_summer else 8}:00:00Z")
-        if "2026-09-01" <= text <= "2026-09-25" or text == "2027-11-05":
+        if "2026-09-01" <= text <= "2026-09-25" or text == "2028-10-05":
             begins.append(f"{text}T18:00:00Z")
     return begins
 
@@ -88,4 +88,4 @@ def test_window_advances_on_forty_days_without_a_change(client: APIClient) -> No
             known.append({interval["start"] for interval in busy})
 
     assert known[0] - known[-1] >= {"2026-09-07T07:00:00Z", "2026-09-25T18:00:00Z"}
-    assert known[-1] - known[0] >= {"2027-10-18T07:00:00Z"}
+    assert known[-1] - known[0] >= {"2028-10-16T07:00:00Z"}

@@ -157,7 +157,7 @@ def test_time_beyond_the_sync_window_is_not_free(client, feed, kind):
     put(client, WORK, {"kind": "feed", "url": feed.url} if kind == "feed" else calendar(event(0, 1)))
     sync_due()
 
-    assert [is_blocked(client, days) for days in (390, 402)] == [False, True]
+    assert [is_blocked(client, days) for days in (722, 734)] == [False, True]
 
 
 def test_time_beyond_what_outlook_publishes_is_free_within_the_sync_window(client, feed):
@@ -165,7 +165,7 @@ def test_time_beyond_what_outlook_publishes_is_free_within_the_sync_window(clien
     feed.behave = respond_with(published, "200 OK", "text/calendar")
     add_feed(client, feed)
 
-    assert [is_blocked(client, days) for days in (200, 402)] == [False, True]
+    assert [is_blocked(client, days) for days in (200, 734)] == [False, True]
 
 
 def test_malformed_event_blocks_no_other_time(client):
@@ -339,7 +339,7 @@ def test_healthy_calendars_block_nobody_for_three_days_or_after_a_weekend(client
     with later(seconds=0) as clock:
         for _ in range(7):
             clock.shift(timedelta(hours=11))
-            assert [is_blocked(client, days) for days in (30, 390)] == [False, False]
+            assert [is_blocked(client, days) for days in (30, 722)] == [False, False]
             sync_due()
         assert any(request.headers["If-None-Match"] for request in feed.received)
 
@@ -379,7 +379,7 @@ def test_worker_applies_the_rule_to_the_calendars_of_release_1_26(client, feed, 
 
     sync_due()
 
-    assert (is_blocked(client), is_blocked(client, 402), len(feed.received)) == (blocks, True, 1)
+    assert (is_blocked(client), is_blocked(client, 734), len(feed.received)) == (blocks, True, 1)
 
 
 def test_healthy_calendar_does_not_block_after_an_upgrade_that_took_days(client, feed):
@@ -390,7 +390,7 @@ def test_healthy_calendar_does_not_block_after_an_upgrade_that_took_days(client,
         upgrades.repair_users([users.get(ANN)])
         assert not is_blocked(client)
         sync_due()
-        assert [is_blocked(client, days) for days in (30, 402)] == [False, True]
+        assert [is_blocked(client, days) for days in (30, 734)] == [False, True]
 
 
 def test_sync_of_release_1_26_outdates_what_is_known_of_missing_calendars(client, microsoft):

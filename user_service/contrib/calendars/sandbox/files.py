@@ -119,8 +119,8 @@ def _parse_calendar(files: list[bytes], options: ParseOptions) -> tuple[ParseRes
     reduced_file = zlib.compress(serialize(*calendars))
     published_end = _compute_published_end(calendars, options.start)
     covers_until = min(published_end, options.end) if published_end else options.end
-    uids: dict[str | None, str] = {str(number): uid for uid, number in uid_numbers.items()}
-    digested = [(start, end, digest_uid(uids[number])) for start, end, number in appointments]
+    uids: dict[str | None, str] = {str(number): digest_uid(uid) for uid, number in uid_numbers.items()}
+    digested = [(start, end, uids[number]) for start, end, number in appointments]
     result = ParseResult(
         error="", busy=busy, appointments=digested, unread_events=unread_events, covers_until=covers_until
     )

@@ -1,5 +1,6 @@
 """Expands events into busy times, with their recurrences, exceptions and overrides (RFC 5545, section 3.8.5)."""
 
+from bisect import bisect_right
 from collections import defaultdict
 from collections.abc import Iterator
 from datetime import datetime, time, timedelta
@@ -18,6 +19,7 @@ from user_service.contrib.calendars.sandbox.times import (
     NominalDuration,
     TimeZoneResolver,
     to_utc,
+    with_tzinfo,
 )
 from user_service.contrib.calendars.sandbox.vevents import PARSE_ERRORS, VEvent, parse_vevent, parse_vfreebusy
 from user_service.ical.components import CalendarError, Component
@@ -49,7 +51,7 @@ def compute_busy_times(
     `calendars` come from `extract_calendars`. Raise CalendarError if there are too many busy times.
     """
     intervals: list[Interval] = []
-    appointments: set[Appointment] = set()
+    appointments: dict[Appointment, None] = {}  # unlike a set, it keeps their order, in which they are sorted faster
     unread_events = 0
     for calendar in calendars:
         resolver = TimeZoneResolver(calendar, user_tz)
@@ -64,7 +66,7 @@ def compute_busy_times(
                 continue
             intervals += occurrences
             kept = occurrences[: MAX_APPOINTMENTS - len(appointments)]
-            appointments.update(Appointment(*occurrence, uid) for occurrence in kept)
+            appointments |= {(since, until, uid): None for since, until in kept}
             if len(intervals) > _MERGE_THRESHOLD:
                 intervals = list(merge(intervals))
     busy = merge(intervals)
@@ -168,7 +170,9 @@ def to_interval(
         return _cached_from_local(midnight, user_tz), _cached_from_local(end_midnight, user_tz)
     elapsed = duration.elapsed_from(start) if isinstance(duration, NominalDuration) else duration
     since_epoch = to_utc(start) - EPOCH
-    begin, end = sorted((since_epoch, since_epoch + elapsed))
+    begin, end = since_epoch, since_epoch + elapsed
+    if end < begin:
+        begin, end = end, begin
     start_minute = (begin - travel_time) // MINUTE
     if not duration and not travel_time:
         return start_minute, start_minute
@@ -230,16 +234,16 @@ class _Series:
         excluded = self._exdates.union(occurrence for occurrence, _ in overridden)
         for rule in self._master.exrules:
             excluded.update(rule.expand(self._first_start, min(self._get_rule_end(rule), latest), earliest))
+        later_starts = [segment.first_start for segment in segments[1:]]
         recurrences = ((occurrence, None) for occurrence in self._iter_starts(earliest, latest))
         for occurrence, own_duration in chain(rdates, recurrences):
             if occurrence in excluded:
                 continue
-            matching_segments = (segment for segment in reversed(segments) if segment.first_start <= occurrence)
-            _, shift, event = next(matching_segments, segments[0])
+            _, shift, event = segments[bisect_right(later_starts, occurrence)]
             if event.is_free:
                 continue
             local_start = occurrence + shift
-            begin = local_start.replace(tzinfo=self._tz) if isinstance(event.start, datetime) else local_start.date()
+            begin = with_tzinfo(local_start, self._tz) if isinstance(event.start, datetime) else local_start.date()
             duration = event.duration if own_duration is None else own_duration
             yield from _to_appointments(begin, duration, self._resolver.user_tz, event.travel_time)
 

@@ -19,7 +19,7 @@ PARSE_ERRORS = (ArithmeticError, AttributeError, LookupError, TypeError, ValueEr
 FALLBACK_DURATION = timedelta(hours=1)
 TRAVEL_DURATION = "X-APPLE-TRAVEL-DURATION"
 
-_WINDOW_DAYS = 402  # from yesterday to 400 days ahead
+_WINDOW_DAYS = 402  # the period in which a rule may have MAX_OCCURRENCES: the shortest sync window
 
 
 @dataclass(frozen=True, slots=True)

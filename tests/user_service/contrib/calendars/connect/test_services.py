@@ -388,7 +388,9 @@ def test_two_thousand_events_of_400_days_are_synced_in_pages(client: APIClient, 
         microsoft.add(start, start + HOUR)
 
     assert connect(client, microsoft)["busy_count"] == 2000
-    assert len([path for path in microsoft.paths if path.lower() == microsoft.api_path.lower()]) == 2
+    assert (
+        len([path for path in microsoft.paths if path.lower() == microsoft.api_path.lower()]) == 3
+    )  # one for later dates
 
 
 def test_microsoft_times_use_their_own_time_zone(client: APIClient, microsoft: Microsoft) -> None:

@@ -46,6 +46,7 @@ from user_service.contrib.calendars.sandbox.exceptions import (
 
 MAX_NAME_LENGTH = 100
 MAX_ACCOUNT_BYTES = 10 << 20
+TOO_LARGE = f"It is larger than {MAX_ACCOUNT_BYTES >> 20} MiB. Choose other calendars."
 READ_TIMEOUT_SECONDS = 10.0
 # The sandbox's time limit for an account. It leaves time for other calendars after a request has timed out.
 CALDAV_TIMEOUT_SECONDS = 2 * READ_TIMEOUT_SECONDS
@@ -147,8 +148,7 @@ def fetch_account(
         SyncError: Discovery failed, or the user has neither a selection nor calendars.
     """
     url, _ = normalize_url(url)
-    too_large_message = f"It is larger than {MAX_ACCOUNT_BYTES >> 20} MiB. Choose other calendars."
-    limits = FetchLimits(MAX_ACCOUNT_BYTES, too_large_message, READ_TIMEOUT_SECONDS)
+    limits = FetchLimits(MAX_ACCOUNT_BYTES, TOO_LARGE, READ_TIMEOUT_SECONDS)
     fetcher = Fetcher(policy, url, credentials, limits, time.monotonic() + DEADLINE_SECONDS)
     account_hash = hashlib.sha256(orjson.dumps((url, credentials.username))).hexdigest()
     previous = _load_state(state, account_hash)

@@ -12,7 +12,7 @@ from zoneinfo import ZoneInfo
 from common.domain.intervals import FOREVER, Interval, Intervals, clip, merge
 from common.domain.timezones import DAY_MINUTES, from_epoch_minutes, from_local, to_epoch_minutes
 from user_service.contrib.calendars.appointments import digest_uid
-from user_service.contrib.calendars.models import CalendarCredentials, CalendarKind
+from user_service.contrib.calendars.models import MIN_WINDOW_MINUTES, CalendarCredentials, CalendarKind
 from user_service.contrib.calendars.sandbox.clients.error_mapping import API_ERROR_CODES, DEFAULT_CODE, error_for_code
 from user_service.contrib.calendars.sandbox.clients.oauth import (
     PRIMARY_CALENDAR,
@@ -182,6 +182,25 @@ def is_google_holiday_calendar(calendar_id: str) -> bool:
 
 
 def _fetch_microsoft(
+    client: AccountClient, previous_busy: Mapping[str, Intervals], options: FetchOptions, fetched: _FetchProgress
+) -> None:
+    """Fetch MIN_WINDOW_MINUTES, and then the rest. If the rest fails, the result covers only the first part."""
+    middle = min(options.start + MIN_WINDOW_MINUTES, options.end)
+    _fetch_microsoft_period(client, previous_busy, options._replace(end=middle), fetched)
+    if middle == options.end or fetched.errors:
+        return
+    rest = _FetchProgress(middle)
+    _fetch_microsoft_period(client, previous_busy, options._replace(start=middle), rest)
+    if rest.errors:
+        return
+    for calendar_id, (busy, unread_events) in fetched.busy_times.items():
+        later_busy, later_unread_events = rest.busy_times[calendar_id]
+        fetched.busy_times[calendar_id] = merge([*busy, *later_busy]), unread_events + later_unread_events
+        fetched.appointments[calendar_id] += [each for each in rest.appointments[calendar_id] if each[0] >= middle]
+    fetched.covers_until = options.end
+
+
+def _fetch_microsoft_period(
     client: AccountClient, previous_busy: Mapping[str, Intervals], options: FetchOptions, fetched: _FetchProgress
 ) -> None:
     """Fetch the events of one calendar at a time. After an error with Retry-After, the rest get the same error."""

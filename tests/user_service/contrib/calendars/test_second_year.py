@@ -1,0 +1,183 @@
+"""The days 400 to 732 are read too, unless that would exceed a limit. Accounts fetch them once a day."""
+
+import json
+
+import django_redis
+import pytest
+
+from common.domain.intervals import pack
+from tests.support import calendar_providers as dav
+from tests.support.calendar_api import (
+    HOUR,
+    NINE,
+    WORK,
+    busy,
+    calendar,
+    connect,
+    event,
+    get_work_calendar,
+    interval,
+    put,
+    sync_again,
+    sync_due,
+)
+from tests.support.oauth_calendars import Google, Microsoft, respond_with_error
+from tests.support.stub_server import respond_with
+from tests.support.unread_time import ANN, feed_server, is_blocked, later
+from user_service.contrib.calendars import store
+from user_service.store import keys
+
+pytestmark = pytest.mark.usefixtures("ann", "oauth_settings", "calendar_keys")
+
+FAR_HOURS = 600 * 24
+FAR = NINE + FAR_HOURS * HOUR
+NEAR_AND_FAR = [interval(0, 1), interval(FAR_HOURS, FAR_HOURS + 1)]
+# 48 a day are 19,000 busy times in 400 days, and too many in 732.
+HALF_HOURLY = calendar(event(0, 0.25, "RRULE:FREQ=MINUTELY;INTERVAL=30"))
+UNAVAILABLE = respond_with_error("503 Service Unavailable", {"code": "serviceNotAvailable"})
+
+
+@pytest.fixture
+def feed():
+    with feed_server() as server:
+        yield server
+
+
+@pytest.fixture
+def google(settings):
+    with Google() as server:
+        settings.GOOGLE_URL = server.url
+        server.busy["primary"] = [(NINE, NINE + HOUR), (FAR, FAR + HOUR)]
+        yield server
+
+
+@pytest.fixture
+def microsoft(settings):
+    with Microsoft() as server:
+        settings.MICROSOFT_URL = server.url
+        server.add(NINE, NINE + HOUR)
+        server.add(FAR, FAR + HOUR, "tentative")
+        yield server
+
+
+def count_requests_of_a_sync(client, provider):
+    provider.received.clear()
+    sync_again(client)
+    return provider.paths.count(provider.api_path)
+
+
+def test_all_43_weeks_of_a_series_that_starts_in_150_days_are_free(client, feed):
+    put(client, WORK, {"kind": "feed", "url": feed.url})
+    sync_due()
+
+    assert not any(is_blocked(client, 150 + 7 * week) for week in range(43))
+
+
+@pytest.mark.parametrize("kind", ["feed", "upload"])
+def test_calendar_that_is_too_large_for_732_days_is_read_for_400(client, feed, kind):
+    feed.behave = respond_with(HALF_HOURLY, "200 OK", "text/calendar")
+    put(client, WORK, {"kind": "feed", "url": feed.url} if kind == "feed" else HALF_HOURLY)
+
+    sync_due()
+
+    work = get_work_calendar(client)
+    assert (work["state"], work["busy_count"] // 1000) == ("ok", 19)
+    assert is_blocked(client, 402)
+
+
+def test_whole_window_is_tried_again_after_a_week(client, feed):
+    feed.behave = respond_with(HALF_HOURLY, "200 OK", "text/calendar")
+    put(client, WORK, {"kind": "feed", "url": feed.url})
+    sync_due()
+    feed.behave = respond_with(calendar(), "200 OK", "text/calendar")
+
+    for days, is_short in ((6, True), (8, False)):
+        with later(days=days):
+            sync_due()
+            assert [is_blocked(client, ahead) for ahead in (390, 402)] == [False, is_short]
+
+
+def test_caldav_calendar_that_is_too_large_for_732_days_is_read_for_400(client):
+    home = "/remote.php/dav/calendars/ann@example.org/"
+    with dav.Nextcloud() as server:
+        listed = [dav.response(f"{home}{name}/", dav.calendar(version="v1")) for name in ("work", "team")]
+        server.routes[f"PROPFIND {home}"] = dav.multistatus(*listed)
+        for name, content in (("work", calendar(event(0, 1))), ("team", HALF_HOURLY)):
+            data = f"<C:calendar-data>{content.decode()}</C:calendar-data>"
+            server.routes[f"REPORT {home}{name}/"] = dav.multistatus(dav.response(f"{home}{name}/1.ics", data))
+        put(client, WORK, {"kind": "caldav", "url": server.url, "username": dav.USERNAME, "password": dav.PASSWORD})
+
+        sync_due()
+
+    work = get_work_calendar(client)
+    assert (work["state"], work["missing"], work["busy_count"] // 1000) == ("ok", [], 19)
+    assert is_blocked(client, 402)
+
+
+@pytest.mark.parametrize("has_key", [False, True], ids=["before the upgrade", "after a rollback"])
+def test_calendar_that_release_2_0_has_synced_counts_as_read_for_400_days(client, feed, has_key):
+    put(client, WORK, {"kind": "feed", "url": feed.url})
+    sync_due()
+    redis = django_redis.get_redis_connection()
+    record = json.loads(redis.hget(keys.calendars(ANN), "work"))
+    record |= {"as_of": record["as_of"] - 1, "busy": pack([]), "digest": "of 400 days"}
+    if not has_key:
+        del record["days_ahead"]
+    redis.hset(keys.calendars(ANN), "work", json.dumps(record))
+
+    put(client, WORK, {"kind": "feed", "url": feed.url})
+    assert [is_blocked(client, days) for days in (390, 402)] == [False, True]
+
+    sync_due()
+    assert not is_blocked(client, 402)
+
+
+@pytest.mark.parametrize(("name", "full_requests"), [("google", 13), ("microsoft", 2)])
+def test_account_fetches_the_second_year_once_a_day(client, request, name, full_requests):
+    provider = request.getfixturevalue(name)
+    connect(client, provider)
+
+    assert count_requests_of_a_sync(client, provider) == 1
+    assert (busy(client), is_blocked(client, 722)) == (NEAR_AND_FAR, False)
+
+    provider.busy, provider.events = {"primary": []}, []
+    sync_again(client)
+    assert busy(client) == NEAR_AND_FAR[1:]
+    with later(hours=25):
+        assert (count_requests_of_a_sync(client, provider), busy(client)) == (full_requests, [])
+
+
+def test_partial_sync_keeps_the_appointments_of_the_second_year(client, microsoft):
+    microsoft.add(FAR + HOUR, FAR + 2 * HOUR)
+    microsoft.add(NINE + 390 * 24 * HOUR, NINE + 410 * 24 * HOUR)
+    connect(client, microsoft)
+    _, full = store.get_calendar(ANN, "work")
+
+    sync_again(client)
+
+    _, partial = store.get_calendar(ANN, "work")
+    assert len(full.get_appointments(full.busy)) == 4
+    assert (partial.busy, partial.get_appointments(partial.busy)) == (full.busy, full.get_appointments(full.busy))
+
+
+def test_changed_option_applies_to_the_second_year_at_once(client, microsoft):
+    put(client, WORK, connect(client, microsoft) | {"tentative": "free"})
+
+    sync_due()
+
+    assert busy(client) == NEAR_AND_FAR[:1]
+
+
+@pytest.mark.parametrize(("name", "first_requests"), [("google", 7), ("microsoft", 1)])
+def test_error_in_the_second_year_costs_only_that_year_for_some_hours(client, request, name, first_requests):
+    provider = request.getfixturevalue(name)
+    provider.next[provider.api_path] = [*[None] * first_requests, UNAVAILABLE]
+
+    work = connect(client, provider)
+
+    assert (work["state"], work["missing"]) == ("ok", [])
+    assert count_requests_of_a_sync(client, provider) == 1
+    assert [is_blocked(client, days) for days in (390, 430)] == [False, True]
+    with later(hours=7):
+        sync_due()
+        assert (busy(client), is_blocked(client, 430)) == (NEAR_AND_FAR, False)
