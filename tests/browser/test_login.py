@@ -16,6 +16,7 @@ from tests.support import commands
 from tests.support.access import auth_headers
 from tests.support.accessibility import assert_accessible
 from tests.support.browser import OpenPage, weekly_interval
+from tests.support.browser_drivers import CachingChromiumVisitor
 from tests.support.event_page import DAY, hour_cell
 from tests.support.events import LUNCH
 from tests.support.factories import email
@@ -246,12 +247,7 @@ def log_out_and_go_back(page: Page, system: System) -> str:
     page.get_by_role("button", name="Log out").click()
     expect(page.get_by_role("heading", name="Log in", exact=True)).to_be_visible()
 
-    # Playwright loses track of a page that comes from the cache.
-    session = page.context.new_cdp_session(page)
-
-    def evaluate(expression: str) -> Any:
-        return session.send("Runtime.evaluate", {"expression": expression})["result"].get("value")
-
+    evaluate = CachingChromiumVisitor(page).evaluate
     evaluate("window.isLeft = true; history.go(-2)")
     is_shown = "!window.isLeft && document.readyState === 'complete' && !document.documentElement.hidden"
     eventually(lambda: evaluate(is_shown), "the earlier page")
