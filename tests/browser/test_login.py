@@ -360,6 +360,35 @@ def test_organizer_whose_session_has_ended_logs_in_to_her_response(
     expect(name).to_have_value("Ann")
 
 
+@pytest.mark.parametrize("has_answered", [False, True])
+def test_marks_wait_for_a_new_login_after_the_session_ended(
+    system: System, token: str, open_page: OpenPage, has_answered: bool
+) -> None:
+    lunch = {"title": "Lunch", "timezone": "UTC", "dates": [str(DAY)], "start": "09:00", "end": "17:00"}
+    poll = requests.post(f"{system.users}/events", json=lunch, headers=auth_headers(token), timeout=30).json()
+    path = f"/events/{poll['id']}"
+    page = open_page(f"{system.users}/login?next=/event/{poll['id']}", timezone_id="UTC")
+    log_in(page, token)
+    if has_answered:
+        hour_cell(page, "12:00").click()
+        expect(page.locator("#people")).to_contain_text("(you)")
+    page.context.clear_cookies(name=authentication.SESSION_COOKIE)
+    requests.put(f"{system.users}{path}/people/Gus", json={"intervals": []}, timeout=30).raise_for_status()
+
+    hour_cell(page, "13:00").click()
+
+    expect(page.locator("[data-taken]")).to_contain_text("Your login has ended")
+    expect(page.locator("#people")).to_contain_text("Gus")
+    assert len(get_json(system, path, token)["people"]) == 1 + has_answered
+    page.locator("[data-taken]").get_by_role("link", name="Log in").click()
+    log_in(page, token)
+    page.get_by_role("button", name="Save", exact=True).click()
+    expect(page.locator("#saved")).to_be_visible()
+    name = page.get_by_label("Your name", exact=True).input_value()
+    [interval] = get_json(system, f"{path}/people/{name}", token)["intervals"]
+    assert (interval["start"], interval["end"]) == ("12:00" if has_answered else "13:00", "14:00")
+
+
 def test_session_cookie_is_protected(system: System, token: str, open_page: OpenPage) -> None:
     page = open_page(f"{system.users}/login")
     log_in(page, token)

@@ -1,11 +1,13 @@
 """The form with which a participant responds to an event."""
 
 from dataclasses import dataclass
+from http import HTTPStatus
 from zoneinfo import ZoneInfo
 
 from django import forms
 from django.utils.translation import gettext, gettext_lazy
 
+from common.api.exceptions import APIProblem
 from common.contrib.pages.forms import SerializerForm
 from user_service.contrib.events.exceptions import NameTaken
 from user_service.contrib.events.models import Participant
@@ -29,6 +31,14 @@ class NameTakenForOrganizer(NameTaken):
         super().__init__(name)
         message = gettext("%(name)s has answered already. If this is someone else, add an initial.")
         self.page_message = message % {"name": name}
+
+
+class LoginEnded(APIProblem):
+    """The form was drawn under a login that the browser no longer has. Saved now, its marks would be someone else's."""
+
+    status_code = HTTPStatus.FORBIDDEN
+    default_code = "login-ended"
+    default_detail = gettext_lazy("Your login has ended, so this isn’t saved yet. Log in again to save it.")
 
 
 class ResponseForm(SerializerForm):
@@ -55,9 +65,11 @@ class ResponseForm(SerializerForm):
     week = forms.CharField(widget=forms.HiddenInput, required=False)  # a user's email, to respond with their week
     confirmed_week = forms.CharField(widget=forms.HiddenInput, required=False)  # replaces `week` after a confirmation
     form_id = forms.CharField(widget=forms.HiddenInput, required=False)  # random, if the organizer adds a participant
+    login = forms.CharField(widget=forms.HiddenInput, required=False)  # the id of the user whose login it needs
 
-    conflict_fields = {NameTaken: "name", NameTakenByUser: "name", NameTakenForOrganizer: "name"}
-    offers_login = False  # after NameTakenByUser
+    conflict_fields = dict.fromkeys([NameTaken, NameTakenByUser, NameTakenForOrganizer, LoginEnded], "name")
+    offers_login = False  # after NameTakenByUser or LoginEnded
+    has_lost_login = False  # after LoginEnded
     is_confirming_week = False  # otherwise, `confirmation_prompt` is about a new name
 
     def clean(self) -> None:

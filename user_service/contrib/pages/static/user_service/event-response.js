@@ -108,7 +108,10 @@ export class ResponseAutosave extends Autosave {
   takeNews(newForm, requestedAt) {
     const cover = document.getElementById("cover");
     cover.hidden = getOfferedHours(newForm) === getOfferedHours(this.form);
-    if (this.request || requestedAt < this.savedAt) return;
+    const { login } = this.form.elements;
+    const hasLostLogin = login.value && login.value !== newForm.elements.login.value; // that copy is someone else's
+    if (this.request || requestedAt < this.savedAt || hasLostLogin) return;
+    login.value = newForm.elements.login.value;
     const newCells = cover.hidden ? readSavedCells(newForm) : new Map();
     const savedCells = new Map([...this.savedCells].map(([cell, states]) => [cell, newCells.get(cell) ?? states]));
     const cells = new Map([...savedCells, ...this.getChanges()]);
