@@ -188,7 +188,7 @@ def _build_range(
         # The link repeats the search. Its window is exactly this meeting, so it can never return a different time.
         "calendar_url": links.build_calendar_url(form, query, selected_start, selected_end, title=title),
         "can_book": visitor.can_book(attendees),
-        "booking_query_string": links.build_booking_query_string(form, query, attendees, schedule),
+        "booking_query_string": links.build_booking_query_string(form, query, attendees, schedule, visitor.email),
         "reschedule_query_string": links.build_reschedule_query_string(form, schedule),
     }
 
@@ -295,7 +295,7 @@ def _build_series(
             form, query, window.start, window.end, title=title, first_meeting=start
         ),
         "can_book": visitor.can_book(attendees),
-        "booking_query_string": links.build_booking_query_string(form, query, attendees, schedule),
+        "booking_query_string": links.build_booking_query_string(form, query, attendees, schedule, visitor.email),
         "reschedule_query_string": links.build_reschedule_query_string(form, schedule) if includes_required else "",
     }
 

@@ -20,13 +20,17 @@ from suggestion_service.contrib.find.forms import RESCHEDULE_FIELDS, FindForm
 
 
 def build_booking_query_string(
-    form: FindForm, query: ResolvedQuery, attendees: Sequence[str], schedule: dict[str, Any]
+    form: FindForm, query: ResolvedQuery, attendees: Sequence[str], schedule: dict[str, Any], visitor_email: str
 ) -> str:
     """Return the query string for the booking page, or "" if it is too long. `schedule` has the API's fields.
 
-    If it fits, it includes this search, to which that page links back if the time has been taken.
+    If it fits, it includes this search, to which that page links back if the time has been taken. Optional attendees
+    who are not free stay in the booking, so that a move can invite them, unless that makes it too large. The visitor
+    does not, because an organizer has to be free.
     """
     optional = set(query.optional_attendees)
+    if len(query.all_attendees) <= MAX_ATTENDEES_IN_URL:
+        attendees = sorted({*attendees, *(optional - {visitor_email})})
     params = {
         "attendees": [email for email in attendees if email not in optional],
         "optional_attendees": [email for email in attendees if email in optional],

@@ -241,7 +241,7 @@ def test_meeting_can_move_without_someone_who_is_busy(office):
     assert office.reschedule(path, moved, without_blockers=True).status_code == 302
 
     ann, ben, _cleo = office.receive()
-    assert "Ben declined this meeting." in ann.text
+    assert "declined" not in ann.text
     assert ben.text.startswith("This meeting has a new time, and takes place without you.")
     assert (get_attended(office, "Ben"), get_attended(office, "Cleo")) == ([], [moved.slot(0)])
 

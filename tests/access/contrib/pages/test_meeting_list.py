@@ -123,7 +123,7 @@ def test_start_page_marks_a_series_once_all_of_its_dates_are_declined(links: lis
     browser.get(links[0])
 
     for day in (7, 14, 21, 28):
-        assert "Declined" not in browser.get("/start").text
+        assert "Can’t come" not in browser.get("/start").text
         browser.post(f"{links[0]}/absences", {"person": "Bob", "miss": f"2030-01-{day:02}"})
 
-    assert "Declined" in browser.get("/start").text
+    assert "Can’t come" in browser.get("/start").text

@@ -140,8 +140,58 @@ def test_meeting_is_booked_without_an_optional_attendee_who_got_busy(team, cleo)
 
     assert booked.status_code == 302
     assert [team.get_busy_times(email) for email in (BOB, CLEO)] == [["07 09:00"], []]
-    assert "Can’t come any more: Cleo" in read_text(team.browser.get(booked["Location"]))
+    assert "Cleo Can’t come" in read_text(team.browser.get(booked["Location"]))
     assert browse(cleo).post(f"{booked['Location']}/people", {"rejoin": "Cleo"}).status_code == 409
+
+
+def test_optional_attendee_who_is_busy_at_the_first_time_is_invited_by_a_move(team):
+    team.set_hours(CLEO, 7)
+    url = team.get_booking_url(last_day="2030-01-07")
+    assert team.browser.get(url).context["names"] == ["Ann", "Bob"]
+
+    path = team.submit(url)["Location"]
+
+    assert team.get_busy_times(CLEO) == []
+    assert team.browser.get(path).context["event"].title == "Ann and Bob"
+    assert team.confirm(team.open_suggestion(path, **at(14))).status_code == 302
+    assert team.get_busy_times(CLEO) == ["14 09:00"]
+
+
+def test_only_her_own_decline_is_shown_as_declined(team, bob, cleo):
+    path = team.submit(team.get_booking_url())["Location"]
+    laptop = browse(cleo)
+    laptop.get(path)
+    for day in (14, 21):
+        team.set_hours(CLEO, day)
+    team.confirm(team.open_suggestion(path, **at(14)))
+    decline(bob, path, "Bob")
+
+    organizer, own = read_text(team.browser.get(path)), read_text(browse(cleo).get(path))
+    next_move = read_text(team.open_suggestion(path, **at(21)))
+    removal = read_text(team.browser.post(f"{path}/people", {"remove": "Cleo"}))
+
+    assert "Bob Declined" in organizer
+    assert "Cleo Can’t come" in organizer
+    assert "Cleo (you) Can’t come" in own
+    assert "Cleo can’t come, and won’t get an email." in next_move
+    assert "Can’t come" in read_text(laptop.get("/start"))
+    assert all("eclined" not in text for text in (own, next_move, removal))
+
+
+@pytest.mark.parametrize("has_declined", [False, True])
+def test_move_that_overlaps_the_old_time_invites_her_unless_she_has_declined(team, cleo, has_declined):
+    url = team.get_booking_url()
+    team.set_hours(CLEO, 7, ("09:00" if has_declined else "09:30", "12:00"))
+    path = team.submit(url)["Location"]
+    if has_declined:
+        decline(cleo, path, "Cleo")
+
+    offered = team.find(f"{team.get_search(path)}&end=2030-01-08")
+    team.confirm(team.open_suggestion(path, **at(7, "09:30", "10:30")))
+
+    [complete] = [item for item in offered.text.split("<li>") if "All 3 can come" in item]
+    assert re.search(r'datetime="2030-01-07T(.{5})', complete)[1] == ("10:00" if has_declined else "09:30")
+    assert team.get_busy_times(CLEO) == ([] if has_declined else ["07 09:30"])
 
 
 def test_rejected_booking_links_to_the_same_search(team):

@@ -51,8 +51,8 @@ def reschedule_moved_date(reference: str, slot: Slot, rule: Series | None, crede
         raise build_field_error("repeat", message, "moved_date")
     series = store.get(to_event_id(reference))
     day = get_moved_date(series.event, reference).day
-    still_declined = preview_move(series, day, slot, credentials).event.withdrawn_names
-    return move_date(series.event.id, day, slot, credentials, without=still_declined)
+    still_absent = preview_move(series, day, slot, credentials).absent_names
+    return move_date(series.event.id, day, slot, credentials, without=still_absent)
 
 
 def move_date(
@@ -94,7 +94,7 @@ def preview_move(
 def extract_date(series: EventAggregate, day: date) -> EventAggregate:
     """Return one date as a single meeting, for the form of a move. It is never saved.
 
-    Those who have declined the date have declined that meeting. Those who have left the series are not part of it.
+    Those who miss the date, by choice or not, are out of that meeting. Those who left the series are not part of it.
 
     Raises:
         Conflict: The series has no upcoming meeting on this date, or no other date at its regular time.
@@ -108,7 +108,7 @@ def extract_date(series: EventAggregate, day: date) -> EventAggregate:
     meeting = series.with_event(replace(event, withdrawn_names=(), decline_records=()))
     for participant in series.participants.values():
         if day in participant.absences:
-            meeting = changes.withdraw(meeting, participant)
+            meeting = changes.withdraw(meeting, participant, has_declined=False)
     return meeting.map_participants(lambda participant: replace(participant, absences=()))
 
 

@@ -38,6 +38,10 @@ class BookingPreview:
         return self.outcome.aggregate.event
 
     @property
+    def absent_names(self) -> list[str]:
+        return [other.name for other in self.outcome.aggregate.declined_participants.values()]
+
+    @property
     def needs_confirmation(self) -> bool:
         left_out = self.busy_optional_names or self.hidden_names
         return bool(self.outcome.blocking or self.outcome.declined or self.skipped or self.dropped or left_out)

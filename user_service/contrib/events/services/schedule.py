@@ -60,7 +60,7 @@ def schedule_event(
 def reschedule_booking(
     event_id: str, slot: Slot | None, series: Series | None, credentials: Credentials, without: Collection[str] = ()
 ) -> EventAggregate:
-    """Move a page booking, and decline it for the attendees in `without`. Others miss the dates on which they are busy.
+    """Move a page booking, and leave out the attendees in `without`. Others miss the dates on which they are busy.
 
     Raises the errors of `schedule_event`. NotFree names those who would have no date left, and a busy organizer.
     """
@@ -135,7 +135,7 @@ def build_rescheduled(
     for name in without:
         if participant := new.get_participant(name):
             check_can_decline(new.event, participant, credentials)
-            new = changes.withdraw(new, participant)
+            new = changes.withdraw(new, participant, has_declined=False)
     return new
 
 

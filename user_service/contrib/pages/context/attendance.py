@@ -62,5 +62,6 @@ def build_attendance_context(
         "names_text": format_truncated_list(names) if names else "",
         "has_declined": bool(attendees) and all(attendee.has_declined for attendee in attendees),
         "is_left_out": any(attendee.left_out and attendee.left_out.misses_all for attendee in attendees),
+        "is_own_decline": all(aggregate.has_declined(other) for other in participants if other in declined),
         "is_subscribed": email in aggregate.recipients or any(other.notification_email == email for other in declined),
     }

@@ -49,7 +49,8 @@ class BookingCreateView(PageView):
             return HttpResponseRedirect(START_PATH)
         key = generate_key()  # part of the form, so that submitting it twice creates one event
         booking = self._build_booking(key)
-        return self._render(booking, key, _preview(booking))
+        preview = _preview(booking)
+        return self._render(self._with_title(booking, preview), key, preview)
 
     def post(self, request: HttpRequest) -> HttpResponse:
         key = request.POST.get("key", "")
@@ -63,6 +64,7 @@ class BookingCreateView(PageView):
         rate_limit_key = get_caller(request).email or get_client_address(request)
         Credentials(rate_limit_key=rate_limit_key).check_rate_limit(RateLimit.EMAIL)
         preview = _preview(booking)
+        booking = self._with_title(booking, preview)
         if preview and not set(_get_skipped_values(preview)) <= set(request.POST.getlist("skip")):
             return self._render(booking, key, preview, status=HTTPStatus.CONFLICT)
         scheduled = preview.event if preview else booking.event
@@ -104,6 +106,13 @@ class BookingCreateView(PageView):
             key=key,
         )
 
+    def _with_title(self, booking: EventAggregate, preview: BookingPreview | None) -> EventAggregate:
+        """Keep optional attendees who cannot come out of a title that nobody has typed."""
+        if preview is None or (self.request.POST or self.request.GET).get("title", "").strip():
+            return booking
+        title = services.build_default_title(preview.outcome.aggregate.participants.values())
+        return booking.with_event(replace(booking.event, title=title))
+
     def _render(
         self,
         booking: EventAggregate,
@@ -122,11 +131,12 @@ class BookingCreateView(PageView):
         }
         if event.series:
             find_query["repeat"] = event.series.repeat
+        names = [other.name for other in (preview.outcome.aggregate if preview else booking).participants.values()]
         context = {
             "event": event,
             "summary": _build_summary(booking),
-            "names": [participant.name for participant in participants],
-            "participant_names": join_words([participant.name for participant in participants]),
+            "names": names,
+            "participant_names": join_words(names),
             "form_data": self.request.POST or self.request.GET,
             "title_max_length": TITLE_MAX_LENGTH,
             "place_max_length": PLACE_MAX_LENGTH,

@@ -132,8 +132,11 @@ def _build_removal_confirmation(
     else:
         title = gettext("Remove %(name)s?") % {"name": name}
         confirm_label = gettext("Remove %(name)s") % {"name": name}
-        if aggregate.get_participant(name) is None:
+        is_absent = aggregate.get_participant(name) is None
+        if is_absent and aggregate.has_declined(participant):
             text = gettext("%(name)s has declined, and then can no longer undo that.") % {"name": name}
+        elif is_absent:
+            text = gettext("%(name)s is then no longer invited if the meeting moves.") % {"name": name}
         elif event.is_booking:
             text = gettext("%(name)s is free again then.") % {"name": name}
             text = f"{text} {format_detached_warning(event, tz.key)}".strip()

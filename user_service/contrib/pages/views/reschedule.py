@@ -122,7 +122,7 @@ def _save(request: HttpRequest, preview: BookingPreview) -> HttpResponse:
     event, credentials = preview.event, get_credentials(request)
     if day := _get_moved_date(request):
         [slot] = event.meetings
-        move_date(event.id, day, slot, credentials, without=[*preview.dispensable_names, *event.withdrawn_names])
+        move_date(event.id, day, slot, credentials, without=[*preview.dispensable_names, *preview.absent_names])
         path, flash = series_date_path(event.id, day), cookies.Flash.DATE_MOVED
     else:
         without = [*preview.dispensable_names, *preview.hidden_names]
@@ -209,11 +209,12 @@ def _render(
         )
     elif preview and not preview.outcome.blocking:
         new_summary = build_summary(preview.outcome.aggregate, tz.key)
-        still_declined = [
-            participant.name
+        still_absent = [
+            participant
             for name, participant in aggregate.declined_participants.items()
             if name not in preview.outcome.aggregate.participants
         ]
+        still_declined = [other.name for other in still_absent if aggregate.has_declined(other)]
         attendees = preview.outcome.aggregate.participants.values()
         unsubscribed = [other.name for other in attendees if other.has_unsubscribed and not other.notification_email]
         context.update(
@@ -225,6 +226,7 @@ def _render(
             exceptions=format_series_exceptions(preview.event, tz, now),
             invited_again=join_words(preview.invited_again) if preview.invited_again else "",
             declined_groups=[(False, join_words(still_declined), len(still_declined))] if still_declined else [],
+            unavailable_names=[other.name for other in still_absent if other.name not in still_declined],
             warnings=format_warnings(preview, tz),
             fingerprint=_fingerprint(preview),
         )
