@@ -18,6 +18,7 @@ from user_service.contrib.events.permissions import Credentials
 from user_service.contrib.events.services.attendance import attend, set_absence, undo_decline
 from user_service.contrib.events.services.events import update_event
 from user_service.contrib.events.services.participants import (
+    attend_as_organizer,
     get_removable_participant,
     is_removal_a_decline,
     remove_participant,
@@ -56,6 +57,9 @@ class ManageParticipantsView(ConfirmView):
                 raise Conflict(str(HAS_OTHER_MEETING)) from exc
             return HttpResponseRedirect(event_path(event_id))
         require_organizer(request, aggregate.event)
+        if "attend_as_organizer" in request.POST:
+            attend_as_organizer(event_id, credentials)
+            return HttpResponseRedirect(event_path(event_id))
         if name := request.POST.get("renew"):
             return self._renew_link(aggregate, name, credentials)
         update_event(event_id, {"required_people": request.POST.getlist("required")}, credentials)

@@ -1,0 +1,80 @@
+"""Ann is logged in, and schedules a poll that she has not answered. She may be doing that for others."""
+
+import pytest
+
+from tests.support.access import ANN
+from tests.support.page_polls import BEN, SLOT, Poll, open_browser, press, read_text, save
+from user_service.contrib.events.services.reservations import get_user_reservations
+from user_service.store import users
+
+NOTICE, BUTTON = "this meeting doesn’t reserve your time", "I’m coming, too"
+
+
+def count_reservations(poll):
+    return sum(each.event_id == poll.id for each in get_user_reservations(users.get(ANN)).reservations)
+
+
+@pytest.fixture
+def browser(ann):
+    return open_browser(token=ann)
+
+
+@pytest.fixture
+def poll(api_request, ann):
+    return Poll(api_request, ann, weekdays=["monday"], timezone="Europe/Berlin")
+
+
+@pytest.fixture
+def book(api_request, root):
+    body = {"title": "Interview", "attendees": [ANN], **SLOT}
+    return lambda: api_request("PUT", "/bookings/interview", root, body).status_code
+
+
+@pytest.mark.quick
+def test_she_is_reserved_only_once_she_says_that_she_is_coming(poll, browser, book):
+    poll.schedule()
+    page = browser.get(poll.path)
+    assert (NOTICE in read_text(page), count_reservations(poll)) == (True, 0)
+
+    page = press(browser, page, BUTTON)
+
+    assert (NOTICE in read_text(page), book()) == (False, 409)
+    assert not poll.stored.get_participant("Ann").is_user  # the link does not show her week
+
+
+def test_she_joins_the_dates_on_which_she_has_no_other_meeting(poll, browser, book):
+    poll.schedule(repeat="weekly", until="2030-04-01")  # across the start of DST
+    assert book() == 201
+
+    page = press(browser, browser.get(poll.path), BUTTON)
+
+    assert count_reservations(poll) == len(poll.stored.event.meetings) - 1
+    assert "This meeting takes place without you on" in read_text(page)
+
+
+def test_pressing_twice_adds_her_once_and_keeps_a_namesake(poll, browser):
+    poll.call("PUT", "/people/Ann", {"intervals": []})
+    poll.schedule()
+
+    for _ in range(2):
+        assert browser.post(f"{poll.path}/people", {"attend_as_organizer": "1"}).status_code == 302
+
+    assert [other.name for other in poll.stored.participants.values() if other.owner] == ["Ann (2)"]
+    assert len(poll.stored.participants) == 4
+
+
+def test_nobody_else_can_join_a_scheduled_poll(poll, bob):
+    poll.schedule()
+
+    for browser in (open_browser(token=bob), open_browser(BEN), open_browser(poll.key)):
+        assert BUTTON not in read_text(browser.get(poll.path))
+        browser.post(f"{poll.path}/people", {"attend_as_organizer": "1"})
+
+    assert len(poll.stored.participants) == 2
+
+
+def test_organizer_who_has_answered_is_not_asked(poll, browser):
+    save(browser, poll.path, free="monday.10", timezone="Europe/Berlin")
+    poll.schedule()
+
+    assert BUTTON not in read_text(browser.get(poll.path))
