@@ -131,7 +131,7 @@ class _UserUpsert:
 
     def _build_new_user(self) -> User:
         defaults = {"name": self.row.email.partition("@")[0], "timezone": self.default_timezone, "created_at": self.now}
-        fields = defaults | self.fields
+        fields: dict[str, Any] = defaults | self.fields
         fields.setdefault("updated_at", fields["created_at"])
         return User(id=generate_user_id(), has_week="week" in fields, **fields)
 

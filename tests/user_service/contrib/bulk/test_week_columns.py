@@ -124,6 +124,14 @@ def test_option_brings_the_rest_of_a_layout_and_can_be_repeated(client, table, c
     assert get_week(client) == expected
 
 
+def test_afternoons_that_cannot_be_read_are_not_dropped_from_the_offer(client):
+    table = "Mon AM,Mon PM,Tue AM / 9-12,1-5,9-12"
+
+    err = import_table(table, options=get_offered_options(import_table(table)), code=1)
+
+    assert ("'1-5' could be before or after noon" in err, get_week(client)) == (True, STORED)
+
+
 def test_chosen_day_brings_the_others_if_all_are_empty_in_the_sample(client):
     others = [f"Bo,bo{number}@example.org,," for number in range(120)]
 

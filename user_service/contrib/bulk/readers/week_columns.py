@@ -82,7 +82,7 @@ class WeekFinder:
         return [self._build(group) for found in groups.values() for group in found]
 
     def _group(self, columns: list[Column], days: list[Column]) -> list[list[Column]]:
-        """Group the columns with hours by their other words, such as "morning". Add all together, if they add up."""
+        """Group the columns with hours by their other words, such as "morning". Add all together, unless they clash."""
         by_words: dict[str, list[Column]] = defaultdict(list)
         for column in columns:
             by_words[self._labels[column]].append(column)
@@ -97,7 +97,8 @@ class WeekFinder:
         if unpaired and self._build(days + unpaired).has_any_hours:
             groups.append(unpaired)
         union = [column for column in columns if any(column in group for group in groups)]
-        if len(groups) > 1 and any(map(self._build(days + union).is_valid, union[0].sample)):
+        are_valid = [any(map(self._build(days + each).is_valid, each[0].sample)) for each in [union, *groups] if each]
+        if len(groups) > 1 and (are_valid[0] or not all(are_valid[1:])):
             groups.append(union)
         return [days + group for group in groups]
 
