@@ -26,8 +26,7 @@ _MAX_CANDIDATES = 10  # for each option
 
 def format_people(columns: list[Column], emails: list[Column], names: list[Name]) -> list[str]:
     lines = ["Choose the columns with these options. Repeat --name-column for the parts of a name, in their order."]
-    name_columns = [column for name in names for column in name.columns]
-    for field, candidates in (("email", emails), ("name", name_columns)):
+    for field, candidates in (("email", emails), ("name", [column for name in names for column in name.columns])):
         lines += [_format_option(columns, field, [column]) for column in (candidates or columns)[:_MAX_CANDIDATES]]
     return lines
 

@@ -74,7 +74,6 @@ def translate_days(text: str) -> str:
     return _OTHER_DAY_NAME.sub(lambda name: _ENGLISH_DAYS[normalize_words(name[0].lower())], text)
 
 
-@lru_cache(maxsize=256)
 def parse_weekdays(text: str) -> str:
     """Return days such as "Mon-Tue" or "Montag" as the start of a typed week. Raise ValueError."""
     return ", ".join(day[:3].title() for day in parse_days(translate_days(text)))

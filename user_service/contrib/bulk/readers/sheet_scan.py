@@ -26,9 +26,8 @@ class SheetScan:
         self.name, self.error, self.may_have_emails = name, "", False
         self.hidden_rows: set[int] = set()
         self.without_result: dict[int, list[int]] = defaultdict(list)  # the columns of such formulas, by row
-        self._budget, self._is_uncalculated = budget, is_uncalculated
+        self._budget, self._is_uncalculated, self._address = budget, is_uncalculated, "A1"
         self._row = self._height = self._width = row_start = 0
-        self._address = "A1"
         parser: Any = XMLPullParser()
         while not self.error and (chunk := part.read(1 << 14)):
             parser.feed(chunk)
@@ -43,6 +42,7 @@ class SheetScan:
     def _add(self, element: Any, strings: list[bytes]) -> None:
         self._budget -= _BYTES_PER_RANGE if element.get("ref") else _BYTES_PER_VALUE
         self._row, column = int(element.get("r", self._row + 1)), 0
+        is_hidden = element.get("hidden") in ("1", "true")
         for cell in element:
             address = cell.get("r", "")
             letters = address.rstrip("0123456789")
@@ -50,19 +50,21 @@ class SheetScan:
             if len(cell) == 0 or self._budget < 0:  # a cell that is only formatted takes no memory
                 continue
             row = int(address[len(letters) :] or self._row)
-            value, kind = cell.findtext(f"{cell.tag[:-1]}v"), cell.get("t")
-            text = strings[int(value)] if value and kind == "s" else "".join(cell.itertext()).encode()
-            if cell[0].tag[-1] == "f" and kind != "inlineStr":
-                # A program that cannot calculate writes nothing or 0. A spreadsheet's result may be an empty text.
-                is_missing = value is None or (not value and kind != "str")
-                if is_missing or (self._is_uncalculated and value in ("", "0")):
-                    self.without_result[row].append(column)
-            if element.get("hidden") in ("1", "true"):
+            is_formula, kind = cell[0].tag[-1] == "f", cell.get("t")
+            value = cell.findtext(f"{cell.tag[:-1]}v") if is_formula else cell[0].text
+            text = strings[int(value)] if value and kind == "s" else "".join(cell.itertext() if kind else ()).encode()
+            # A program that cannot calculate writes nothing or 0. A spreadsheet's result may be an empty text.
+            is_missing = is_formula and kind != "inlineStr" and (value is None or (not value and kind != "str"))
+            if is_missing or (is_formula and self._is_uncalculated and value in ("", "0")):
+                self.without_result[row].append(column)
+            if is_hidden:
                 self.hidden_rows.add(row)
-            old_area = self._height * self._width
+            if row > self._height or column > self._width:
+                old_area = self._height * self._width
+                self._height, self._width = max(self._height, row), max(self._width, column)
+                self._budget -= (self._height * self._width - old_area) * _BYTES_PER_CELL
             self._address = address or f"R{row}C{column}"
-            self._height, self._width = max(self._height, row), max(self._width, column)
-            self._budget -= _BYTES_PER_VALUE + len(text) + (self._height * self._width - old_area) * _BYTES_PER_CELL
+            self._budget -= _BYTES_PER_VALUE + len(text)
             self.may_have_emails |= b"@" in text
 
 

@@ -201,7 +201,7 @@ def _iter_rows(lines: Iterable[str], delimiter: str, skips_space: bool, first_li
 
 
 def build_row(line: int, texts: Iterable[str], *, follows_empty_row: bool) -> CSVRow:
-    cells = [text.strip() for text in texts]
+    cells = list(map(str.strip, texts))
     width = len(cells)
     while cells and not cells[-1]:
         cells.pop()

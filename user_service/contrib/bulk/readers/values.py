@@ -22,9 +22,8 @@ def extract_emails(values: Iterable[str]) -> list[str]:
 
     If there is no address, return the first value, so that validation reports it as invalid.
     """
-    parts = (part.strip() for value in values for part in _EMAIL_SEPARATOR.split(INVISIBLE_CHARACTERS.sub("", value)))
-    candidates = [part for part in parts if part]
-    mailboxes = map(_MAILBOX.fullmatch, [part for part in candidates if "@" in part] or candidates[:1])
+    parts = [*filter(None, map(str.strip, _EMAIL_SEPARATOR.split(INVISIBLE_CHARACTERS.sub("", ";".join(values)))))]
+    mailboxes = map(_MAILBOX.fullmatch, [part for part in parts if "@" in part] or parts[:1])
     emails = [mailbox[1].strip() for mailbox in mailboxes if mailbox]
     return [_ENTRA_GUEST.sub(r"\1@\2", email) if "#" in email else email for email in emails]
 

@@ -3,7 +3,7 @@
 import re
 from collections.abc import Iterable
 from dataclasses import dataclass
-from functools import cached_property
+from functools import cached_property, lru_cache
 from itertools import chain
 
 from common.domain.week import DAYS
@@ -75,6 +75,7 @@ class WeekLayout:
         return _WHOLE_WEEK_OFF if is_all_off else "; ".join(entries)
 
 
+@lru_cache(maxsize=4096)
 def _parse_days(cell: str, times: str) -> str:
     if values.has_date(cell):
         raise ValueError(f"{cell!r} is a date, but these hours apply to every week. Write a weekday, such as Mon.")

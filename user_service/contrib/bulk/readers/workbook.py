@@ -7,6 +7,7 @@ import zlib
 from collections.abc import Iterator
 from dataclasses import replace
 from datetime import date, datetime, time, timedelta
+from functools import lru_cache
 from itertools import islice
 from typing import Any
 from xml.etree.ElementTree import ParseError
@@ -79,7 +80,8 @@ def _iter_rows(sheet: Any, scan: SheetScan, is_24_hour: bool = False) -> Iterato
     with_header: set[int] = set()  # the columns that have a text in a row without an email
     follows_empty_row = False
     for index, values in enumerate(sheet.iter_rows(preserve_errors=True)):
-        cells = [""] * sheet.start[1] + [v if type(v) is str else _format_cell(v, is_24_hour) for v in values]
+        cells = [v if type(v) is str else _format_cell(getattr(v, "value", v), is_24_hour) for v in values]
+        cells[:0] = [""] * sheet.start[1]
         for column in scan.without_result.get(index + 1, ()):
             cells[column - 1 : column] = [NO_RESULT] * (column <= len(cells))
         while waiting and waiting[-1][0][0] <= index:
@@ -100,10 +102,9 @@ def _iter_rows(sheet: Any, scan: SheetScan, is_24_hour: bool = False) -> Iterato
             yield csv_row
 
 
+@lru_cache(maxsize=1024, typed=True)
 def _format_cell(value: Any, is_24_hour: bool) -> str:
-    """A time has no leading zero, because a typed 1:00 may mean the afternoon."""
-    if isinstance(value, float) and value.is_integer():
-        return str(int(value))
+    """Format a value, or that of an error. A time has no leading zero, because a typed 1:00 may mean 13:00."""
     if value in _ENDS_OF_DAY:
         return "24:00"
     if isinstance(value, datetime) and value.date() <= max(_ENDS_OF_DAY):  # nobody means such a date
@@ -113,4 +114,4 @@ def _format_cell(value: Any, is_24_hour: bool) -> str:
     if isinstance(value, timedelta):
         minutes = round(value / timedelta(minutes=1))  # a workbook stores a time as a fraction of a day
         return f"{minutes // 60:0{2 if is_24_hour else 1}d}:{minutes % 60:02d}"
-    return str(getattr(value, "value", value))  # a failed formula has a `value`, such as #REF!
+    return str(value).removesuffix(".0")

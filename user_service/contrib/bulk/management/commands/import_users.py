@@ -123,7 +123,7 @@ class Command(ServiceCommand):
                 bad = services.import_batch(batch, self.result, now=now, timezone=self.timezone, dry_run_state=state)
             for row in bad:
                 exc = TooManyCalendars()
-                self._report_errors(row.line, [{"field": "calendars", "message": exc.detail, "code": exc.default_code}])
+                self._report_errors(row.line, [{"field": "calendars", "message": str(exc), "code": exc.default_code}])
             if state and not import_file.is_exact:
                 state.users.clear()  # no user comes twice
 
