@@ -194,6 +194,15 @@ def test_move_that_overlaps_the_old_time_invites_her_unless_she_has_declined(tea
     assert team.get_busy_times(CLEO) == ([] if has_declined else ["07 09:30"])
 
 
+def test_optional_attendee_who_cannot_come_does_not_block_a_restored_date(team):
+    for day in (7, 14, 21, 28):
+        team.set_hours(CLEO, day)
+    path = team.book(attendees=[BOB], optional_attendees=[CLEO], skipped="2030-01-14", **MONDAYS)
+
+    assert team.browser.post(f"{path}/slot", {"hold": "2030-01-14"}).status_code == 302
+    assert (len(team.get_busy_times(BOB)), team.get_busy_times(CLEO)) == (4, [])
+
+
 def test_rejected_booking_links_to_the_same_search(team):
     url = team.get_booking_url(duration=90)
     team.set_hours(BOB, 7)
