@@ -129,6 +129,14 @@ def test_sessions_and_ended_tokens_do_not_count(ann, create_child, are_valid, ap
     assert are_valid(ann, session) == [False, False]
 
 
+def test_token_revokes_the_session_in_which_it_was_created(ann, create_child, are_valid, api_request):
+    session = start_session(verify_token(ann), ann).secret
+    made_in_session = create_child(session)
+
+    assert api_request("DELETE", f"/tokens/{get_id(session)}", made_in_session).status_code == 204
+    assert are_valid(session, ann, made_in_session) == [False, True, True]
+
+
 def test_session_is_not_asked(ann, create_child, are_valid, api_request):
     session = start_session(verify_token(ann), ann).secret
     other, made_in_session = create_child(ann), create_child(session)

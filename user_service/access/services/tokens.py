@@ -165,10 +165,10 @@ def revoke_own_token(caller: Caller, token_id: str, descendants: DescendantPolic
 
 def _check_no_other_descendants(own: Token, token_id: str) -> None:
     """Raise if the token has valid descendants. `own` and its descendants count only if it is that token."""
-    valid = [token for token in tokens.get_all(own.email) if not token.is_session]
+    valid = tokens.get_all(own.email)
     if token_id not in {token.id for token in valid}:
         raise UnknownToken(own.email, token_id)
-    others = select_descendants(valid, token_id)
+    others = [token for token in select_descendants(valid, token_id) if not token.is_session]
     if token_id != own.id:
         others = [token for token in others if own.id not in token.lineage]
     if others:
