@@ -54,7 +54,8 @@ def get_redis_status() -> RedisStatus:
         if has_rewrite_failed():
             warnings[RedisWarning.DISK.value] = (
                 "Redis has failed to rewrite its append-only file, so deleted data stays on its disk. "
-                "Make room for a copy of the data, and restart the worker."
+                "Make room for a copy of the data, and restart the worker. "
+                "Without the app calendars, run `delete_user nobody@example.invalid` instead."
             )
     except RedisRejected as exc:
         nodes = []

@@ -3,6 +3,8 @@
 import os
 import signal
 import subprocess
+from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import pytest
@@ -10,8 +12,15 @@ import requests
 
 from tests.support.commands import Result, command, run
 from tests.support.factories import create_user
-from tests.support.rewrites import is_rewriting, no_room_for_a_rewrite, slow_down_rewrites
+from tests.support.rewrites import (
+    count_rewrites,
+    is_rewriting,
+    let_time_pass_after_the_attempt,
+    no_room_for_a_rewrite,
+    slow_down_rewrites,
+)
 from tests.support.servers import HOST, ROOT, Redis, Service, eventually
+from user_service.store import keys
 
 ANN = "ann@example.org"
 READABLE_FILES = ("--rdbcompression", "no")
@@ -123,18 +132,82 @@ def test_replicas_are_reported(tmp_path_factory: pytest.TempPathFactory) -> None
         assert "Run BGREWRITEAOF on each replica" in delete_ann(master.url).err
 
 
-def test_request_erases_the_user_from_disk_without_a_worker(tmp_path: Path) -> None:
-    with (
-        Redis(tmp_path, None, *READABLE_FILES) as redis,
-        Service("user-service", REDIS_URL=redis.url, ADDITIONS="none") as service,
-    ):
-        for name in ("ann", "bob"):
-            create_user(service.url, name)
-        with no_room_for_a_rewrite(redis):
-            assert requests.delete(f"{service.url}/users/bob@example.org", timeout=30).status_code == 204
-            assert "Deleted data stays in the append-only file" in service.log
-        assert is_on_disk(tmp_path)
+@pytest.fixture
+def redis(tmp_path: Path) -> Iterator[Redis]:
+    with Redis(tmp_path, None, *READABLE_FILES) as running:
+        yield running
 
-        assert requests.delete(f"{service.url}/users/{ANN}", timeout=30).status_code == 204
 
-        assert not is_on_disk(tmp_path)
+@pytest.fixture
+def core(redis: Redis) -> Iterator[Service]:
+    """user-service without optional apps, and so without a worker."""
+    with Service("user-service", REDIS_URL=redis.url, ADDITIONS="none", WEB_CONCURRENCY="1") as running:
+        for name in ("ann", "bob", "cleo", "dora"):
+            create_user(running.url, name)
+        yield running
+
+
+def request_deletion(service: Service, name: str) -> None:
+    assert requests.delete(f"{service.url}/users/{name}@example.org", timeout=30).status_code == 204
+
+
+def fetch_warnings(service: Service) -> list[str]:
+    return [warning["code"] for warning in requests.get(f"{service.url}/health", timeout=30).json()["warnings"]]
+
+
+def test_request_erases_the_user_from_disk_without_a_worker(core: Service, tmp_path: Path) -> None:
+    request_deletion(core, "bob")
+    assert is_on_disk(tmp_path)
+
+    request_deletion(core, "ann")
+
+    assert not is_on_disk(tmp_path)
+
+
+def test_requests_wait_after_a_failed_rewrite(redis: Redis, core: Service, tmp_path: Path) -> None:
+    with no_room_for_a_rewrite(redis):
+        request_deletion(core, "bob")
+        assert "Deleted data stays in the append-only file" in core.log
+        attempts = count_rewrites(redis)
+
+        request_deletion(core, "ann")
+
+        assert (count_rewrites(redis), fetch_warnings(core)) == (attempts, ["redis-disk"])
+
+    let_time_pass_after_the_attempt(redis, minutes=10)
+    request_deletion(core, "cleo")
+
+    assert (is_on_disk(tmp_path), fetch_warnings(core)) == (False, [])
+
+
+def test_crash_in_the_rewrite_of_a_request_is_a_warning(redis: Redis, core: Service, tmp_path: Path) -> None:
+    slow_down_rewrites(redis, 60)
+    with ThreadPoolExecutor() as pool:
+        deletion = pool.submit(request_deletion, core, "ann")
+        eventually(lambda: is_rewriting(redis), "the rewrite")
+        redis.stop(signal.SIGKILL)
+        deletion.result()
+    redis.start().wait_until_ready()
+    let_time_pass_after_the_attempt(redis, minutes=1)
+    eventually(lambda: requests.get(f"{core.url}/health", timeout=30).ok, "a new connection")
+    assert fetch_warnings(core) == ["redis-disk"]
+
+    run("user_service", "delete_user", "nobody@example.invalid", "--yes", REDIS_URL=redis.url, ADDITIONS="none")
+
+    assert (is_on_disk(tmp_path / "appendonlydir"), fetch_warnings(core)) == (False, [])
+
+
+def test_requests_during_a_rewrite_share_the_next(redis: Redis, core: Service, tmp_path: Path) -> None:
+    request_deletion(core, "dora")  # the first deletion adds many keys, and the delay is per key
+    slow_down_rewrites(redis, 5)
+    with ThreadPoolExecutor() as pool:
+        deletion = pool.submit(request_deletion, core, "bob")
+        eventually(lambda: is_rewriting(redis), "the rewrite")
+        slow_down_rewrites(redis, 0)
+        request_deletion(core, "cleo")
+        request_deletion(core, "ann")
+        deletion.result()
+
+    with redis.client() as client:
+        eventually(lambda: not client.exists(keys.REWRITE_REQUESTED), "the end of the request")
+    assert (count_rewrites(redis), is_on_disk(tmp_path)) == (3, False)

@@ -8,6 +8,7 @@ from contextlib import contextmanager
 import pytest
 
 from tests.support.servers import Redis, eventually
+from user_service.store import keys
 
 FREE_BYTES = 500_000
 
@@ -24,6 +25,13 @@ def count_rewrites(redis: Redis) -> int:
 def slow_down_rewrites(redis: Redis, seconds: float) -> None:
     with redis.client() as client:
         client.config_set("rdb-key-save-delay", int(seconds * 1_000_000 / client.dbsize()))
+
+
+def let_time_pass_after_the_attempt(redis: Redis, minutes: int) -> None:
+    with redis.client() as client:
+        for field in client.hkeys(keys.REWRITE_ATTEMPT):
+            if field.endswith((b"_at", b"_since")):
+                client.hincrby(keys.REWRITE_ATTEMPT, field, -60 * minutes)
 
 
 @contextmanager

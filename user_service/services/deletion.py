@@ -1,11 +1,9 @@
 """Delete users. The user's own record goes last, so that repeating an interrupted deletion completes it."""
 
-import logging
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from itertools import chain
 from typing import TypeVar
 
-from common.api.exceptions import ServiceUnavailable
 from common.optional_apps import is_enabled
 from user_service import signals
 from user_service.access.models import Caller
@@ -15,11 +13,9 @@ from user_service.services.email_change import check_no_unfinished_change
 from user_service.services.sharing import remove_from_sharing_lists
 from user_service.services.users import Precondition
 from user_service.store import locks, tokens, users
-from user_service.store.persistence import rewrite_append_only_files
+from user_service.store.erasure import rewrite_without_worker
 
 _Item = TypeVar("_Item")
-
-logger = logging.getLogger(__name__)
 
 
 def delete_user(caller: Caller, email: str, precondition: Precondition) -> None:
@@ -34,12 +30,8 @@ def delete_user(caller: Caller, email: str, precondition: Precondition) -> None:
     check_no_unfinished_change(user)
     remove_references({email: user}, requested_by=caller.email)
     delete_record(user)
-    if is_enabled("calendars"):  # its worker has the file rewritten, once for all deletions of a minute
-        return
-    try:
-        rewrite_append_only_files()
-    except ServiceUnavailable as exc:  # the user is gone, so repeating the request would only be a 404
-        logger.warning("Deleted data stays in the append-only file of Redis. %s", exc.detail)
+    if not is_enabled("calendars"):  # its worker has the file rewritten, once for all deletions of a minute
+        rewrite_without_worker()
 
 
 def get_users_to_delete(emails: Sequence[str]) -> dict[str, User | None]:

@@ -31,12 +31,12 @@ def rewrite_append_only_files() -> None:
 
 
 def forget_failed_rewrites() -> None:
-    """After a successful rewrite, end the warning about the worker's earlier attempts, and its wait for the next."""
+    """After a successful rewrite, end the warning about earlier attempts, and the wait for the next."""
     run(command("DEL", keys.REWRITE_ATTEMPT))
 
 
 def has_rewrite_failed() -> bool:
-    """Return whether the last rewrite has failed. Redis forgets that in a restart, but the worker's attempt stays."""
+    """Return whether the last rewrite has failed. Redis forgets that in a restart, but the recorded attempt stays."""
     unerased_since = run(command("HGET", keys.REWRITE_ATTEMPT, UNERASED_SINCE_FIELD), HEALTH_ALIAS)
     nodes = run_on_primaries("INFO", "persistence")
     is_overdue = bool(unerased_since) and time.time() > int(unerased_since) + START_GRACE_SECONDS

@@ -38,7 +38,7 @@ class CalendarsConfig(AppConfig):
 
 
 def request_erasure(**kwargs: Any) -> None:
-    from user_service.contrib.calendars.erasure import request_rewrite  # noqa: PLC0415
+    from user_service.store.erasure import request_rewrite  # noqa: PLC0415
 
     request_rewrite()
 

@@ -15,13 +15,13 @@ from common.domain.timezones import RULES_VERSION
 from user_service import exceptions
 from user_service.audit import identify_user
 from user_service.contrib.calendars import alerts, store, sync
-from user_service.contrib.calendars.erasure import request_rewrite
 from user_service.contrib.calendars.exceptions import UnknownCalendar
 from user_service.contrib.calendars.models import CalendarKind, is_reservations_calendar
 from user_service.contrib.calendars.services import refresh_calendar
 from user_service.contrib.calendars.signals import reservations_outdated
 from user_service.contrib.lib.worker import Job
 from user_service.models import User
+from user_service.store.erasure import request_rewrite
 
 logger = logging.getLogger(__name__)
 

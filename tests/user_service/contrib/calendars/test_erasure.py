@@ -11,7 +11,13 @@ import requests
 from tests.support.calendar_api import calendar, event
 from tests.support.commands import command, run
 from tests.support.factories import create_user
-from tests.support.rewrites import count_rewrites, is_rewriting, no_room_for_a_rewrite, slow_down_rewrites
+from tests.support.rewrites import (
+    count_rewrites,
+    is_rewriting,
+    let_time_pass_after_the_attempt,
+    no_room_for_a_rewrite,
+    slow_down_rewrites,
+)
 from tests.support.servers import Redis, Server, Service, eventually
 from user_service.store import keys
 
@@ -47,13 +53,6 @@ def let_a_minute_pass(redis):
     with redis.client() as client:
         assert client.exists(keys.REWRITE_REQUESTED)
         client.decrby(keys.REWRITE_REQUESTED, 60)
-
-
-def let_time_pass_after_the_attempt(redis, minutes):
-    with redis.client() as client:
-        for field in client.hkeys(keys.REWRITE_ATTEMPT):
-            if field.endswith((b"_at", b"_since")):
-                client.hincrby(keys.REWRITE_ATTEMPT, field, -60 * minutes)
 
 
 def start_worker(redis):
