@@ -13,6 +13,7 @@ from tests.support import commands
 from tests.support.events import ANN, BEN, FIRST, RED, SEMINAR, hour
 from user_service.contrib.events import store as event_store
 from user_service.contrib.notifications import store, tasks
+from user_service.store import users
 
 EVE = "eve@example.org"  # not a user
 
@@ -275,3 +276,26 @@ def test_only_invitees_who_are_not_users_read_the_time_zone_of_the_booking(
 
     assert re.search(r"Mon 7 Jan, 11:00 .* \(Europe/Berlin\)", bens_text)
     assert re.search(rf"Mon 7 Jan, {start} .* \({timezone}\)", eves_text)
+
+
+@pytest.mark.parametrize("is_deleted", [True, False])
+@pytest.mark.parametrize("booking", [hour(10), FIRST | SEMINAR], ids=["single", "series"])
+def test_cancellation_has_the_language_of_a_login_since_the_invitation(
+    api_request: Any, book: Any, receive_emails: Any, booking: dict[str, Any], is_deleted: bool
+) -> None:
+    users.update(ANN, lambda user: {"language": "de"})
+    book("one", booking, invite=[ANN])
+    [(_, german)] = receive_emails()
+    users.update(ANN, lambda user: {"language": "en-GB"})
+    book("two", hour(14), invite=[ANN])
+    assert len(receive_emails()) == 1, "a login does not repeat the first invitation"
+
+    if is_deleted:
+        api_request("DELETE", "/bookings/one")
+    else:
+        book("one", booking, invite=[])
+
+    [(message, text)] = receive_emails()
+    assert " bis " in german
+    assert re.match("Canceled: |Series canceled: |No longer invited: ", message["Subject"])
+    assert re.fullmatch(r"Mon \d \w{3}, \d\d:00 to \d\d:00.* \([\w/]+\)", text.splitlines()[2])

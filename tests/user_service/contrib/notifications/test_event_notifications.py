@@ -13,7 +13,9 @@ from tests.support.events import CHOIR, SERIES
 from tests.support.pages import read_form
 from tests.support.servers import eventually
 from tests.support.threads import run_in_threads
-from user_service.store import keys
+from user_service.contrib.events import store as event_store
+from user_service.contrib.events.models import Owner
+from user_service.store import keys, users
 from user_service.store.connection import command, run
 
 NOON, ONE = (
@@ -343,6 +345,40 @@ def test_new_dates_that_another_release_worded_differently_are_not_repeated(
     respond(lunch, "Cleo")
 
     assert receive_emails() == []
+
+
+@pytest.mark.usefixtures("ann")
+def test_new_dates_have_the_language_of_the_last_login_and_another_login_does_not_repeat_them(
+    api_request: Any, lunch: Any, respond: Any, subscribe: Any, receive_emails: Any
+) -> None:
+    subscribe(lunch, respond(lunch, "Ann"), "ann@example.org")
+    user = users.update("ann@example.org", lambda user: {"language": "de"})
+    owner = Owner(user.id, user.email)
+    event_store.update(
+        lunch.path.removeprefix("/events/"),
+        lambda aggregate: aggregate.with_participant("Ann", aggregate.get_participant("Ann").with_owner(owner)),
+    )
+
+    api_request("PATCH", lunch.path, {"dates": ["2030-01-08", "2030-01-09", "2030-01-10"]}, lunch.key)
+
+    [(message, _)] = receive_emails()
+    assert message["Subject"] == "Neue Zeiten: Team lunch"
+    users.update(user.email, lambda user: {"language": "fr"})
+    respond(lunch, "Cleo")
+    assert receive_emails() == []
+
+
+@pytest.mark.usefixtures("ann")
+def test_response_count_has_the_language_of_the_last_login(
+    lunch: Any, respond: Any, subscribe: Any, receive_emails: Any
+) -> None:
+    subscribe(lunch, lunch.key, "ann@example.org", count="1")
+    users.update("ann@example.org", lambda user: {"language": "de"})
+
+    respond(lunch, "Ben")
+
+    [(message, _)] = receive_emails()
+    assert message["Subject"] == "Neue Antworten: Team lunch"
 
 
 def test_participants_can_share_an_address(

@@ -63,14 +63,22 @@ def with_account_languages(languages: Mapping[str, str], accounts: Mapping[str, 
     return {**languages, **{address: user.language for address, user in accounts.items() if user.language}}
 
 
-def get_accounts(aggregate: EventAggregate, addresses: Collection[str]) -> dict[str, User]:
+def get_account_language(aggregate: EventAggregate | None, address: str) -> str:
+    """Return the language of the last login of the user who reads an address, or "" if there is none."""
+    account = get_accounts(aggregate, [address]).get(address)
+    return account.language if account else ""
+
+
+def get_accounts(aggregate: EventAggregate | None, addresses: Collection[str]) -> dict[str, User]:
     """Return the user who reads each address: the owner of its response, or else its own user.
 
-    The address of a guest's response is omitted, as is any other that leads to no user.
+    The address of a guest's response is omitted, as is any other that leads to no user. `aggregate` is None if the
+    event was deleted.
     """
     emails = {address: address for address in addresses}
     by_digest = {hash_key(address): address for address in addresses}
-    for participant in (*aggregate.declined_participants.values(), *aggregate.participants.values()):
+    participants = [*aggregate.declined_participants.values(), *aggregate.participants.values()] if aggregate else []
+    for participant in participants:
         address = participant.notification_email or by_digest.get(participant.unsubscribed_digest, "")
         if address in emails:
             emails[address] = participant.owner.email if participant.owner else ""
