@@ -123,6 +123,8 @@ def test_search_finds_the_time_zone_of_a_large_city(system: System, open_page: O
         ("Munich", "Munich", "Europe/Berlin"),
         ("Frankfurt", "Frankfurt am Main", "Europe/Berlin"),
         ("Krakow", "Kraków", "Europe/Warsaw"),
+        ("Lodz", "Łódź", "Europe/Warsaw"),
+        ("Diyarbakir", "Diyarbakır", "Europe/Istanbul"),  # noqa: RUF001
     ]:
         search.clear()
         search.press_sequentially(text)

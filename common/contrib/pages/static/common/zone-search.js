@@ -7,8 +7,13 @@ const MAX_NAMED_CITIES = 3;
 let cities = null;
 let citiesRequest = null;
 
+const BASE_LETTERS = { ø: "o", ł: "l", đ: "d", ı: "i" }; // Unicode does not decompose these
+
 /** Returns each word after a space, without accents, so that a search matches only from the start of a word. */
-const toWords = (text) => ` ${text.normalize("NFKD").toLowerCase().replace(/[\p{M}'’]/gu, "").replace(/[^\p{L}\d]+/gu, " ").trim()}`;
+function toWords(text) {
+  const letters = text.normalize("NFKD").toLowerCase().replace(/[\p{M}'’]/gu, "").replace(/\p{L}/gu, (letter) => BASE_LETTERS[letter] ?? letter);
+  return ` ${letters.replace(/[^\p{L}\d]+/gu, " ").trim()}`;
+}
 
 /** Loads `cities` once. After a failure, the next call tries again. */
 function loadCities() {
