@@ -129,10 +129,12 @@ class RandomPoll:
     def compute_free(self, heatmap_url):
         """Return who is free in each quarter of the poll. On weekdays, the page decides which week it shows."""
         start = datetime.combine(self.days[0] - timedelta(days=2), datetime.min.time(), UTC)
-        if self.is_weekly:
-            start = datetime.fromisoformat(parse_qs(urlsplit(heatmap_url).query)["start"][0]).astimezone(UTC)
+        end = start + timedelta(weeks=1)
+        if self.is_weekly:  # with a clock change, the week is longer or shorter
+            query = parse_qs(urlsplit(heatmap_url).query)
+            start, end = (datetime.fromisoformat(query[name][0]).astimezone(UTC) for name in ("start", "end"))
         free = {}
-        for moment in (start + number * QUARTER for number in range(7 * 96)):
+        for moment in (start + number * QUARTER for number in range((end - start) // QUARTER)):
             local = moment.astimezone(self.tz)
             quarter = 4 * local.hour + local.minute // 15
             if local.weekday() in {day.weekday() for day in self.days} and self.first <= quarter < self.last:
