@@ -211,3 +211,14 @@ def test_requests_during_a_rewrite_share_the_next(redis: Redis, core: Service, t
     with redis.client() as client:
         eventually(lambda: not client.exists(keys.REWRITE_REQUESTED), "the end of the request")
     assert (count_rewrites(redis), is_on_disk(tmp_path)) == (3, False)
+
+
+def test_deletion_warns_about_the_meetings_of_a_disabled_app(tmp_path: Path) -> None:
+    with Redis(tmp_path) as redis:
+        create_ann(redis.url)
+        hours = ("--weekdays", "monday", "--start", "12:00", "--end", "14:00", "--timezone", "UTC")
+        assert run("user_service", "create_event", "Lunch", *hours, REDIS_URL=redis.url).code == 0
+
+        result = run("user_service", "delete_user", ANN, "--yes", REDIS_URL=redis.url, ADDITIONS="none")
+
+        assert "leaves the data of these disabled apps unchanged: events." in result.err

@@ -1,5 +1,6 @@
 """Delete users. The user's own record goes last, so that repeating an interrupted deletion completes it."""
 
+import logging
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from itertools import chain
 from typing import TypeVar
@@ -12,10 +13,12 @@ from user_service.models import User, decode_user
 from user_service.services.email_change import check_no_unfinished_change
 from user_service.services.sharing import remove_from_sharing_lists
 from user_service.services.users import Precondition
-from user_service.store import locks, tokens, users
+from user_service.store import locks, optional_apps, tokens, users
 from user_service.store.erasure import rewrite_without_worker
 
 _Item = TypeVar("_Item")
+
+logger = logging.getLogger(__name__)
 
 
 def delete_user(caller: Caller, email: str, precondition: Precondition) -> None:
@@ -72,6 +75,8 @@ def remove_references(
     locks.retire([(user.email, user.id) for user in existing_users])
     signals.deletion_scan_requested.send(User, users=users_by_email, track=track, report=report)
     remove_from_sharing_lists(users_by_email, track)
+    if apps := optional_apps.get_disabled_apps_with_meetings():
+        logger.warning("The deletion leaves the data of these disabled apps unchanged: %s.", ", ".join(apps))
 
 
 def delete_record(user: User) -> None:

@@ -9,7 +9,7 @@ with the record of their user, which has their merged busy times.
 """
 
 import time
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 
 import orjson
 
@@ -24,13 +24,15 @@ CALENDAR_PREFIXES = {"calendars", "kept", "due", "claims"}
 
 def get_disabled_apps_with_data(user: User) -> list[str]:
     """Return the optional apps that may have data of this user, but would not receive signals."""
-    has_data: dict[str, Callable[[], object]] = {
-        "openid": lambda: user.accounts,
-        "calendars": lambda: user.sync_status,
-        "events": lambda: any(scan(keys.EVENT_PATTERN)),
-        "notifications": lambda: any(scan(keys.DELIVERY_LOG_PATTERN)),
-    }
-    return [name for name, check in has_data.items() if not is_enabled(name) and check()]
+    has_data = {"openid": user.accounts, "calendars": user.sync_status}
+    names = [name for name, data in has_data.items() if data and not is_enabled(name)]
+    return [*names, *get_disabled_apps_with_meetings()]
+
+
+def get_disabled_apps_with_meetings() -> list[str]:
+    """Return the disabled apps that have stored events or their delivery logs, which can name any user."""
+    patterns = {"events": keys.EVENT_PATTERN, "notifications": keys.DELIVERY_LOG_PATTERN}
+    return [name for name, pattern in patterns.items() if not is_enabled(name) and any(scan(pattern))]
 
 
 def get_calendar_names(emails: Sequence[str], alias: str = DEFAULT_ALIAS) -> dict[str, list[bytes]]:
