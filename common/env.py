@@ -152,11 +152,15 @@ def choice(name: str, default: str, *, choices: Sequence[str]) -> str:
 
 
 def access_mode(name: str) -> str:
-    """Return "open" or "token". The default is "token" if other machines may connect, directly or through a proxy."""
-    is_published = string("PUBLISH_ADDRESS", DEFAULT_PUBLISH_ADDRESS) != DEFAULT_PUBLISH_ADDRESS
+    """Return "open" or "token". The default is "token" if other machines may connect."""
+    return choice(name, "token" if is_published() else "open", choices=("open", "token"))
+
+
+def is_published() -> bool:
+    """Return whether other machines may connect, directly or through a proxy."""
     hosts = filter(None, (urlsplit(url(variable)).hostname for variable in _PUBLIC_URL_VARIABLES))
-    is_private = not is_published and all(map(_is_loopback, hosts))
-    return choice(name, "open" if is_private else "token", choices=("open", "token"))
+    has_other_address = string("PUBLISH_ADDRESS", DEFAULT_PUBLISH_ADDRESS) != DEFAULT_PUBLISH_ADDRESS
+    return has_other_address or not all(map(_is_loopback, hosts))
 
 
 def _is_loopback(host: str) -> bool:

@@ -177,6 +177,8 @@ def _announce(supervisor: Supervisor, ports: Mapping[str, int], data_location: s
         program = sys.argv[0] if sys.argv[0].endswith("w2meet") else str(Path(sys.executable).with_name("w2meet"))
         command = f"{shlex.quote(program)} {FIRST_TOKEN_ARGUMENTS}"
         links += [f"Create the first token: {command}", f"Log in with it: {public_url}/login"]
+    elif env.is_published():
+        links.append("Warning: this system is published, and ACCESS=open makes every caller an administrator.")
     supervisor.announce(f"ready: {addresses}", *links, f"Data: {data_location}")
 
 

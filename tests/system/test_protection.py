@@ -32,7 +32,8 @@ def list_users_anonymously(folder: Path, **env: str) -> tuple[int, bool]:
 def test_data_needs_tokens_until_a_start_with_open_access(tmp_path: Path) -> None:
     assert list_users_anonymously(tmp_path, USER_SERVICE_PUBLIC_URL="https://meet.example.org") == (401, False)
     assert list_users_anonymously(tmp_path) == (401, True)
-    assert list_users_anonymously(tmp_path, ACCESS="open") == (200, False)
+    with build_system(tmp_path, ACCESS="open", USER_SERVICE_PUBLIC_URL="https://meet.example.org") as opened:
+        eventually(lambda: "makes every caller an administrator" in opened.log, "the warning")
     assert list_users_anonymously(tmp_path) == (200, False)
 
 

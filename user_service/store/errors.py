@@ -14,7 +14,7 @@ TIMEOUT_MESSAGE = gettext_lazy("Redis does not answer in time.")
 MAYBE_SAVED_MESSAGE = gettext_lazy("It may have been saved. Reload the page to see.")
 _MISSING_CREDENTIALS_MESSAGE = (
     "Redis requires a password. Set REDIS_PASSWORD, or run commands with `w2meet user-service`, "
-    "which finds the password of a running system."
+    "which finds the password of a running system if it gets the same DATA_DIR."
 )
 
 
