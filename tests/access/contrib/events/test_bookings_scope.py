@@ -10,6 +10,7 @@ import pytest
 from tests.support.access import ANN, BOB, QUERY_PATHS, RELAYING_SERVICES, APIRequest, CreateToken, http_get
 from tests.support.commands import call
 from tests.support.problems import assert_problem
+from tests.support.round_trips import count_round_trips
 from tests.support.servers import Service
 
 BOT, NOBODY = "bot@example.org", "nobody@example.org"
@@ -254,3 +255,23 @@ def test_conflicts_reveal_nothing_about_a_booking_with_a_hidden_attendee(
 
     assert list_conflicts(bot) == [(ANN, "date")]
     assert list_conflicts(ann) == [(ANN, "date"), (None, "deleted_attendee")]
+
+
+@pytest.mark.parametrize("attendees", [(ANN,), (BOB,), (ANN, BOB)], ids=["visible", "hidden", "both"])
+def test_list_of_everyone_needs_no_lookup_for_each_booking(
+    bot: str, root: str, share: Callable[..., None], create_token: CreateToken, api_request: APIRequest, attendees: Any
+) -> None:
+    desk = create_token(BOT, "bookings", "freebusy:read:all", "users:read")
+    share("nobody")
+    counts = []
+    for hours in (range(2), range(2, 12)):
+        for hour in hours:
+            booking = build_booking(*attendees, hour=hour, if_free=False)
+            assert api_request("PUT", f"/bookings/talk-{hour}", root, booking).status_code == 201
+        api_request("GET", "/me", desk)  # the first use of a token is recorded
+        before = count_round_trips()
+        listed = api_request("GET", "/bookings", desk).json()["results"]
+        counts.append(count_round_trips() - before)
+
+    assert len(listed) == (0 if BOB in attendees else 12)
+    assert counts[0] == counts[1]
