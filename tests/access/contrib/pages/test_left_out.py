@@ -291,6 +291,20 @@ def test_invitations_of_others_and_the_operator_do_not_count_her(poll, take_emai
     assert "left out" in commands.call("show_event", poll.id).out
 
 
+@both_answers
+def test_day_sheet_names_her_only_on_the_dates_that_she_attends(poll, book):
+    book(**at("09:00", "10:00", "01-14"))
+    poll.schedule(**SERIES)
+
+    sheet = commands.call("list_meetings", "--from", "2030-01-07", "--to", "2030-01-21").out
+
+    assert [line.split("\t") for line in sheet.splitlines()[1:]] == [
+        ["Mon 2030-01-07 09:00-10:00", "Lunch", "Ben, Dora", "-", "-"],
+        ["Mon 2030-01-14 09:00-10:00", "Interview", "Dora", "interview", "-"],
+        ["Mon 2030-01-21 09:00-10:00", "Lunch", "Ben, Dora", "-", "-"],
+    ]
+
+
 def test_organizer_who_is_left_out_gets_no_entry_but_her_assistant_does(poll, ann, take_emails):
     save(open_browser(token=ann), poll.path, free="monday.11")
     poll.schedule()

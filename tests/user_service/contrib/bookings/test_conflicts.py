@@ -170,6 +170,15 @@ def test_booking_that_lost_an_attendee_is_a_conflict_until_its_next_put(
     assert reasons() == {"one": []}
 
 
+def test_booking_has_still_lost_its_attendee_after_another_one_changes_their_email(book: Any, reasons: Any) -> None:
+    book("one", hour(9))
+    assert call("delete_user", BEN, "--yes").code == 0
+
+    assert call("change_email", ANN, "ann@example.com").code == 0
+
+    assert reasons() == {"one": [(None, "deleted_attendee")]}
+
+
 def test_only_upcoming_dates_have_lost_their_attendee(book: Any, get_list: Any, time_machine: Any) -> None:
     book("lesson", hour(9), **WEEKLY)
     assert call("delete_user", BEN, "--yes").code == 0
