@@ -127,7 +127,7 @@ def test_waiting_email_of_release_1_8_is_sent_unless_its_attendee_is_deleted(off
     if is_deleted:
         delete_cleo(office)
 
-    news = {"miss": "Cleo declined: Planning, Mon 25 Mar", "come": "Cleo is attending again: Planning, Mon 25 Mar"}
+    news = {"miss": "Cleo can’t come: Planning, Mon 25 Mar", "come": "Cleo is attending again: Planning, Mon 25 Mar"}
     expected = "One attendee fewer: Planning" if is_deleted else news[action]
     assert [email.subject for email in office.receive(HOUR)] == [expected]
 

@@ -180,7 +180,7 @@ def test_busy_dates_of_a_series_are_declined_and_reported(office, joins_later):
 
     ann, ben = office.receive()
 
-    assert "Ben declined Mon 18 Mar." in ann.text
+    assert "Ben can’t come on Mon 18 Mar." in ann.text
     assert "You’re not attending: Mon 18 Mar" in ben.text
     assert sorted(office.read_calendar("Ben")) == [
         ("Interview", WEEKLY.slot(1)),
@@ -197,7 +197,7 @@ def test_undo_that_leaves_a_busy_date_declined_sends_the_organizer_one_email(off
     office.use_link("Ben", path, rejoin="Ben")
 
     ann, _ben = office.receive()
-    assert ann.text.splitlines()[:2] == ["Ben is attending again.", "Ben declined Mon 18 Mar."]
+    assert ann.text.splitlines()[:2] == ["Ben is attending again.", "Ben can’t come on Mon 18 Mar."]
 
 
 def test_undo_and_a_decline_of_someone_else_are_separate_emails(office):
@@ -242,8 +242,20 @@ def test_meeting_can_move_without_someone_who_is_busy(office):
 
     ann, ben, _cleo = office.receive()
     assert "declined" not in ann.text
+    assert "\tleft out\t" in commands.call("show_event", path.rpartition("/")[2]).out
     assert ben.text.startswith("This meeting has a new time, and takes place without you.")
     assert (get_attended(office, "Ben"), get_attended(office, "Cleo")) == ([], [moved.slot(0)])
+
+
+def test_date_that_is_lost_to_a_move_is_not_reported_as_declined(office):
+    path = book(office, WEEKLY)
+    office.block("Ben", WEEKLY.slot(1, AFTERNOON))
+
+    assert office.reschedule(path, at(WEEKLY, AFTERNOON)).status_code == 302
+
+    ann, ben = office.receive()
+    assert "Ben can’t come on Mon 18 Mar." in ann.text
+    assert "declined" not in (ann.subject + ann.text + ben.subject + ben.text).lower()
 
 
 def test_meeting_cannot_move_without_its_organizer(office):
@@ -357,7 +369,7 @@ def test_rejected_email_is_retried_with_all_its_parts(office):
 
     [email] = office.receive(seconds=61)
 
-    assert "Ben declined Mon 18 Mar." in email.text
+    assert "Ben can’t come on Mon 18 Mar." in email.text
 
 
 def test_moving_without_someone_does_not_hide_their_appointment(office):
