@@ -12,13 +12,16 @@ from user_service.store.availability import MAX_SYNC_DELAY_MINUTES
 from user_service.store.errors import RedisWarning
 
 OVERDUE = "The worker has not synced it in time. Start the worker, or raise CALENDAR_READERS."
+# Once the worker stops, feeds and accounts become due within minutes, and uploads over a day. So a few are enough.
+MAX_CHECKED_CALENDARS = 50
 
 
 def get_warnings() -> dict[str, str]:
-    """Return the warning for /health. It is derived from the sync queue, so that no calendar has to be loaded."""
+    """Return the warning for /health. While the worker keeps up, this reads only the sync queue."""
     # A healthy calendar expires when its sync is this late, or shortly after.
     delay_seconds = get_lifetime() * 60 - settings.CALENDAR_SECONDS * (1 + JITTER) - 60
-    if not store.has_due_calendar(time.time() - delay_seconds):
+    # The queue also has calendars that never expire, such as uploads.
+    if not any(map(is_overdue, store.iter_longest_due(time.time() - delay_seconds, MAX_CHECKED_CALENDARS))):
         return {}
     return {
         RedisWarning.CALENDARS_OVERDUE.value: "The worker is so far behind that calendars expire, and block their "

@@ -30,6 +30,7 @@ from user_service.store.connection import (
     command,
     compare_and_set,
     get_due_entries,
+    parse_scores,
     run,
     run_all,
     write,
@@ -341,12 +342,19 @@ def count_queued_calendars() -> int:
     return sum(run_all([command("ZCARD", keys.sync_queue(tag)) for tag in keys.TAGS]))
 
 
-def has_due_calendar(timestamp: float) -> bool:
-    """Return whether a sync has been due since this time or earlier. This has the short timeout of health checks."""
+def iter_longest_due(timestamp: float, limit: int) -> Iterator[Calendar]:
+    """Yield the first calendars that have been due since this time or earlier, without their sync caches.
+
+    This has the short timeout of health checks.
+    """
     commands = [
-        command("ZRANGE", keys.sync_queue(tag), "-inf", timestamp, "BYSCORE", "LIMIT", 0, 1) for tag in keys.TAGS
+        command("ZRANGE", keys.sync_queue(tag), "-inf", timestamp, "BYSCORE", "LIMIT", 0, limit, "WITHSCORES")
+        for tag in keys.TAGS
     ]
-    return any(run_all(commands, HEALTH_ALIAS))
+    entries = sorted((due, member) for reply in run_all(commands, HEALTH_ALIAS) for member, due in parse_scores(reply))
+    if members := [member.decode().partition("\n") for _, member in entries[:limit]]:
+        records = run_all([command("HGET", keys.calendars(email), name) for email, _, name in members], HEALTH_ALIAS)
+        yield from (Calendar.decode(record, None) for record in records if record)
 
 
 def count_failing_calendars() -> int:

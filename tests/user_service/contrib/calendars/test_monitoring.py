@@ -141,6 +141,22 @@ def test_healthy_calendar_that_expires_is_a_warning_and_is_listed(client, server
         assert (get_health_warnings(client), list_failing()) == ([], [])
 
 
+def test_queued_calendars_that_never_expire_are_no_warning(client, server):
+    server.behave = WORKING
+    put(client, f"/users/{ANN}/calendars/file", calendar(event(0, 1)))
+    put(client, f"/users/{ANN}/calendars/holidays", {"kind": "feed", "url": server.url, "transparent": "busy"})
+    put(client, f"/users/{ANN}/calendars/pushed", {"kind": "busy", "intervals": []})
+    sync_due()
+    assert client.patch(f"/users/{ANN}", {"timezone": "Asia/Tokyo"}, format="json").status_code == 200  # queues all
+
+    with later(days=3):
+        assert (get_health_warnings(client), list_failing()) == ([], [])
+        put(client, WORK, {"kind": "feed", "url": server.url})
+
+    with later(days=5):
+        assert (get_health_warnings(client), list_failing()) == (["calendars-overdue"], [(ANN, "work")])
+
+
 def test_new_calendar_is_listed_only_once_the_worker_is_late(client, server):
     put(client, WORK, {"kind": "feed", "url": server.url})
     assert list_failing() == []
