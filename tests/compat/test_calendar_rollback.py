@@ -112,5 +112,4 @@ def test_previous_release_finishes_a_caldav_calendar_that_this_one_has_left_unfi
 
         assert sync(ROOT, drop_rdate_query) == (True, 1, 1)
         assert sync(source, forward) == (True, 1, 0)
-        assert sync(ROOT, forward) == (True, 1, 0)  # its window is longer
         assert sync(ROOT, forward) == (False, 1, 0)

@@ -77,6 +77,9 @@ _WINDOW_LIMITS = (
     " too much memory ",
     caldav.TOO_LARGE,
 )
+# The same for a CalDAV query that is too slow or breaks off. That may also be chance, so it is repeated sooner.
+_SANDBOX_TIMEOUT = f"It took longer than {caldav.CALDAV_TIMEOUT_SECONDS:g} s."
+_QUERY_FAILURES = (" does not answer in time.", " or its answer is invalid.", _SANDBOX_TIMEOUT)
 
 SERVER_BUSY = "W2Meet was too busy to read it, and will try again soon."
 
@@ -96,11 +99,15 @@ def sync(calendar: Calendar, user: User) -> Calendar:
     try:
         synced = SYNC_FUNCTIONS[calendar.kind](calendar, user, *compute_sync_window(started_at, days_ahead))
     except SyncError as exc:
-        if can_shorten and _exceeds_limit(exc.reason):
-            return _shorten_window(exc.calendar or calendar)
-        return _schedule_retry(exc.calendar or calendar, exc)
-    if can_shorten and any(_exceeds_limit(missing.reason) for missing in synced.missing):
-        return _shorten_window(replace(calendar, secret=synced.secret))
+        failed = exc.calendar or calendar
+        # Any other error without a calendar comes from a request that does not depend on the window.
+        has_queried = exc.calendar is not None or exc.reason == _SANDBOX_TIMEOUT
+        if can_shorten and (shortened := _shorten_window(failed, [exc.reason], has_queried=has_queried)):
+            return shortened
+        return _schedule_retry(failed, exc)
+    reasons = [missing.reason for missing in synced.missing]
+    if can_shorten and (shortened := _shorten_window(calendar, reasons, has_queried=True)):
+        return replace(shortened, secret=synced.secret)
 
     now = current_minute()
     missing_as_of = synced.missing_as_of if calendar.kind in ACCOUNT_KINDS else ()
@@ -121,13 +128,20 @@ def sync(calendar: Calendar, user: User) -> Calendar:
     return replace(synced, failures=failures, next_sync=max(not_before, now + _add_jitter(delay)))
 
 
-def _exceeds_limit(reason: str) -> bool:
-    return any(part in reason for part in _WINDOW_LIMITS)
+def _shorten_window(calendar: Calendar, reasons: Sequence[str], *, has_queried: bool) -> Calendar | None:
+    """Return the calendar, due at once for the shorter window, or None if that would avoid none of these errors."""
 
+    def has_any(parts: Sequence[str]) -> bool:
+        return any(part in reason for reason in reasons for part in parts)
 
-def _shorten_window(calendar: Calendar) -> Calendar:
+    if has_any(_WINDOW_LIMITS):
+        minutes = OVERSIZED_MINUTES
+    elif calendar.kind == CalendarKind.CALDAV and has_queried and has_any(_QUERY_FAILURES):
+        minutes = MAX_BACKOFF_MINUTES
+    else:
+        return None
     now = current_minute()
-    return replace(calendar, oversized_until=now + OVERSIZED_MINUTES, next_sync=now)
+    return replace(calendar, oversized_until=now + minutes, next_sync=now)
 
 
 def _schedule_retry(calendar: Calendar, error: SyncError) -> Calendar:

@@ -1,6 +1,7 @@
 """The days 400 to 732 are read too, unless that would exceed a limit. Accounts fetch them once a day."""
 
 import json
+import re
 
 import django_redis
 import pytest
@@ -22,7 +23,7 @@ from tests.support.calendar_api import (
     sync_due,
 )
 from tests.support.oauth_calendars import Google, Microsoft, respond_with_error
-from tests.support.stub_server import respond_with
+from tests.support.stub_server import close_connection, respond_with
 from tests.support.unread_time import ANN, feed_server, is_blocked, later
 from user_service.contrib.calendars import store
 from user_service.store import keys
@@ -34,12 +35,24 @@ FAR = NINE + FAR_HOURS * HOUR
 NEAR_AND_FAR = [interval(0, 1), interval(FAR_HOURS, FAR_HOURS + 1)]
 # 48 a day are 19,000 busy times in 400 days, and too many in 732.
 HALF_HOURLY = calendar(event(0, 0.25, "RRULE:FREQ=MINUTELY;INTERVAL=30"))
+HOME = "/remote.php/dav/calendars/ann@example.org/"
 UNAVAILABLE = respond_with_error("503 Service Unavailable", {"code": "serviceNotAvailable"})
 
 
 @pytest.fixture
 def feed():
     with feed_server() as server:
+        yield server
+
+
+@pytest.fixture
+def nextcloud():
+    """A CalDAV account with the calendars `work` and `team`, which have one event each."""
+    with dav.Nextcloud() as server:
+        listed = [dav.response(f"{HOME}{name}/", dav.calendar(version="v1")) for name in ("work", "team")]
+        server.routes[f"PROPFIND {HOME}"] = dav.multistatus(*listed)
+        for name in ("work", "team"):
+            serve_events(server, name, calendar(event(0, 1)))
         yield server
 
 
@@ -58,6 +71,29 @@ def microsoft(settings):
         server.add(NINE, NINE + HOUR)
         server.add(FAR, FAR + HOUR, "tentative")
         yield server
+
+
+def serve_events(server, name, content):
+    data = f"<C:calendar-data>{content.decode()}</C:calendar-data>"
+    server.routes[f"REPORT {HOME}{name}/"] = dav.multistatus(dav.response(f"{HOME}{name}/1.ics", data))
+
+
+def fail_for_second_year(server, name, failure):
+    """Let the queries of a calendar fail if they reach beyond 500 days."""
+    route = f"REPORT {HOME}{name}/"
+    respond = server.routes[route]
+    limit = f"{NINE + 500 * 24 * HOUR:%Y%m%d}"
+
+    def behave(connection):
+        ends = re.findall(r'end="(\d{8})', server.received[-1].body.decode())
+        return (failure if any(end > limit for end in ends) else respond)(connection)
+
+    server.routes[route] = behave
+
+
+def add_account(client, server):
+    put(client, WORK, {"kind": "caldav", "url": server.url, "username": dav.USERNAME, "password": dav.PASSWORD})
+    sync_due()
 
 
 def count_requests_of_a_sync(client, provider):
@@ -97,21 +133,55 @@ def test_whole_window_is_tried_again_after_a_week(client, feed):
             assert [is_blocked(client, ahead) for ahead in (390, 402)] == [False, is_short]
 
 
-def test_caldav_calendar_that_is_too_large_for_732_days_is_read_for_400(client):
-    home = "/remote.php/dav/calendars/ann@example.org/"
-    with dav.Nextcloud() as server:
-        listed = [dav.response(f"{home}{name}/", dav.calendar(version="v1")) for name in ("work", "team")]
-        server.routes[f"PROPFIND {home}"] = dav.multistatus(*listed)
-        for name, content in (("work", calendar(event(0, 1))), ("team", HALF_HOURLY)):
-            data = f"<C:calendar-data>{content.decode()}</C:calendar-data>"
-            server.routes[f"REPORT {home}{name}/"] = dav.multistatus(dav.response(f"{home}{name}/1.ics", data))
-        put(client, WORK, {"kind": "caldav", "url": server.url, "username": dav.USERNAME, "password": dav.PASSWORD})
+def test_caldav_calendar_that_is_too_large_for_732_days_is_read_for_400(client, nextcloud):
+    serve_events(nextcloud, "team", HALF_HOURLY)
 
-        sync_due()
+    add_account(client, nextcloud)
 
     work = get_work_calendar(client)
     assert (work["state"], work["missing"], work["busy_count"] // 1000) == ("ok", [], 19)
     assert is_blocked(client, 402)
+
+
+@pytest.mark.extended
+@pytest.mark.long
+def test_caldav_server_that_times_out_for_732_days_is_read_for_400(client, nextcloud):
+    fail_for_second_year(nextcloud, "team", nextcloud.hang)
+
+    add_account(client, nextcloud)
+
+    work = get_work_calendar(client)
+    assert (work["state"], work["missing"]) == ("ok", [])
+    assert [is_blocked(client, days) for days in (390, 402)] == [False, True]
+
+
+@pytest.mark.parametrize("names", [["team"], ["work", "team"]], ids=["one calendar", "all calendars"])
+def test_caldav_query_that_breaks_off_costs_only_the_second_year_for_some_hours(client, nextcloud, names):
+    working = dict(nextcloud.routes)
+    for name in names:
+        fail_for_second_year(nextcloud, name, close_connection)
+
+    add_account(client, nextcloud)
+
+    work = get_work_calendar(client)
+    assert (work["state"], work["missing"]) == ("ok", [])
+    assert [is_blocked(client, days) for days in (390, 402)] == [False, True]
+    nextcloud.routes = working
+    with later(hours=7):
+        sync_due()
+        assert not is_blocked(client, 402)
+
+
+def test_outage_of_a_caldav_server_does_not_cost_the_second_year(client, nextcloud):
+    add_account(client, nextcloud)
+    working, nextcloud.behave = nextcloud.behave, close_connection
+    sync_again(client)
+    assert get_work_calendar(client)["state"] == "failing"
+
+    nextcloud.behave = working
+    sync_again(client)
+
+    assert not is_blocked(client, 402)
 
 
 @pytest.mark.parametrize("has_key", [False, True], ids=["before the upgrade", "after a rollback"])

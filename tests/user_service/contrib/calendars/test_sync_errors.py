@@ -9,6 +9,7 @@ import socket
 from base64 import b64decode, b64encode
 from collections.abc import Iterator
 from contextlib import contextmanager
+from dataclasses import replace
 from datetime import datetime, timedelta
 from ipaddress import ip_network
 from typing import Any
@@ -19,6 +20,7 @@ import time_machine
 from django.test import Client
 from rest_framework.test import APIClient
 
+from common.domain.intervals import FOREVER
 from tests.support.calendar_api import (
     HOUR,
     NINE,
@@ -38,6 +40,7 @@ from tests.support.calendar_providers import PASSWORD, USERNAME, CalDAVProvider,
 from tests.support.calendar_providers import calendar as properties
 from tests.support.oauth_calendars import Google, Microsoft, respond_with_error
 from tests.support.stub_server import Behavior, StubServer, close_connection, in_sequence, respond_with
+from user_service.contrib.calendars import store
 from user_service.store import keys
 
 TEAM = "team@group.example"
@@ -684,6 +687,8 @@ def test_calendars_that_always_time_out_do_not_starve_others(client: APIClient) 
         dav.listed = {name: response(f"/ann/{name}/", properties(displayname(name))) for name in "abc"}
         dav.routes |= {"REPORT /ann/a/": dav.hang, "REPORT /ann/b/": dav.hang, "REPORT /ann/c/": events(event(0, 1))}
         put(client, WORK, {"kind": "caldav", "url": dav.url, "username": USERNAME, "password": PASSWORD})
+        # Otherwise, the first timeout would start a sync of the shorter window.
+        store.change_calendar("ann@example.org", "work", lambda _, account: replace(account, oversized_until=FOREVER))
         sync_due()
         assert (get_work_calendar(client)["state"], busy(client)) == ("failing", [])
         during = sync_again(client)
