@@ -81,6 +81,15 @@ def test_decline_of_the_series_is_not_reported_in_the_email_about_one_date(offic
     assert get_subjects(office, "Ann") == ["Ben declined: Planning, all dates", "Changed: Planning"]
 
 
+def test_attendee_without_whom_the_series_moves_has_not_declined_its_moved_date(office, path):
+    office.call("PUT", f"/users/{office.emails['Ben']}/sharing", {"rule": "nobody"}, office.get_token("Ben"))
+
+    assert office.reschedule(path, replace(WEEKLY, time=AFTERNOON), without_blockers=True).status_code == 302
+
+    assert get_subjects(office, "Ben") == ["Canceled: Planning"] * 2
+    assert office.read_calendar("Ben") == set()
+
+
 def test_unsubscribing_ends_the_emails_about_the_moved_date(office, path):
     office.use_link("Ben", path)
     assert office.receive() == []
