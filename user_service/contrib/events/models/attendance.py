@@ -55,7 +55,9 @@ def compute_unmarked_meetings(event: Event, participant: Participant) -> list[Sl
     (start, _), (_, end) = meetings[0], meetings[-1]
     seen = hours_to_intervals(*participant.resolve_seen_hours(event.poll), start, end)
     marked = compute_marked_intervals(event, participant, start, end)
-    return [slot for slot in meetings if clip(seen, *slot) and not clip(marked, *slot)]
+    untouched_by_marks = set(subtract(meetings, marked))  # `clip` would read all marks of a year for each meeting
+    unseen = set(subtract(meetings, seen))
+    return [slot for slot in meetings if slot in untouched_by_marks and slot not in unseen]
 
 
 def compute_marked_intervals(event: Event, participant: Participant, start: int, end: int) -> Intervals:
