@@ -57,6 +57,12 @@ def test_others_stay_optional_meanwhile(api_request, poll, fields):
     assert api_request("PUT", f"/events/{poll.id}/slot", poll.key, LATER | fields).status_code == 200
 
 
+def test_api_shows_the_others_as_optional_meanwhile(api_request, poll):
+    people = api_request("GET", f"/events/{poll.id}", None).json()["people"]
+
+    assert {person["required"] for person in people} == {False}
+
+
 def test_new_choice_of_the_organizer_replaces_the_old_one(poll, undo):
     poll.call("PATCH", "", {"required_people": ["Dora"]})
 
