@@ -442,3 +442,14 @@ def test_only_four_hours_of_meetings_keep_her_from_a_whole_day(api_request, ann,
     press(phone, phone.get(poll.path), "I can come")
 
     assert get_reserved(poll) == reserved
+
+
+@with_week
+def test_invitations_name_her_once_she_comes_despite_her_calendar(api_request, poll, dora, phone, take_emails):
+    api_request("PUT", f"/users/{DORA}/calendars/work", dora, {"kind": "busy", "intervals": [at("08:00", "12:00")]})
+    poll.schedule()
+
+    press(phone, phone.get(poll.path), "I can come")
+
+    [invitation] = take_emails()
+    assert "Attendees: Ben and Dora" in get_text(invitation)
