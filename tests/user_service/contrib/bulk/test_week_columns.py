@@ -59,6 +59,28 @@ def test_hours_below_a_title_need_an_option(client, title):
     assert get_week(client) == TWO_MORNINGS
 
 
+def test_title_in_the_upper_row_of_headers_needs_an_option(client):
+    lines = "Lessons,,Monday,,Tuesday,", "Name,Email,From,To,From,To", "IDA,9,12,9,12"
+
+    err = import_lines(*lines, code=1)
+
+    assert ("above the header: 'Lessons'" in err, get_week(client)) == (True, STORED)
+    import_lines(*lines, options=get_offered_options(err))
+    assert get_week(client) == TWO_MORNINGS
+
+
+@pytest.mark.parametrize("headers", [["Name,Email,Day,From,To"], [",,Mon,,Tue", "Name,Email,From,To,From,To"]])
+def test_hours_below_a_title_and_a_repeated_header_need_an_option(client, headers):
+    cells = "9,12,," if headers[1:] else "Mon,9,12"
+    lines = *headers, f"Bo,bo@example.org,{cells}", "", "Lessons", *headers, f"IDA,{cells}"
+
+    err = import_lines(*lines, code=1)
+
+    assert ("may not be free time in every week. To choose" in err, get_week(client)) == (True, STORED)
+    import_lines(*lines, options=["--availability-column", "3"])
+    assert get_week(client) == MORNING
+
+
 def test_second_row_of_a_person_is_noticed_below_the_sample(client):
     others = [f"Bo,bo{number}@example.org,A,Mon 9-12" for number in range(120)]
 
@@ -99,7 +121,7 @@ def test_hours_under_other_headers_are_left_out_and_offered(client, table, expec
     [
         *("Saturday,Sunday / N/A,N/A", "Monday,Tuesday / 8,yes", "Hours per week / 10-15", "Hours / 10-15"),
         *("Shift / Early (6-14)", "Schedule / Full-time", "Start,End / 9:00,17:00", "Pon,Wt / 9-12,9-12"),
-        "Day,From,To / 2030-01-07,9,17",
+        *("Day,From,To / 2030-01-07,9,17", "Working hours,Days off / 9-17,Sat-Sun", "Start,End,Rest day / 9,17,Wed"),
     ],
 )
 def test_columns_that_make_no_week_cost_nobody(client, table):
@@ -161,7 +183,7 @@ def test_chosen_hours_without_a_day_are_not_added_to_another_day(client):
     [
         ("Name,Email,Monday,,Tuesday,", ",,Start,End,Start,End"),
         (",,Monday,,Tuesday,", "Name,Email,From,To,From,To"),
-        ("Employee,,Mon,Mon,Tue,Tue", "Name,Email,In,Out,In,Out"),
+        (",,Mon,Mon,Tue,Tue", "Name,Email,In,Out,In,Out"),
     ],
 )
 def test_two_rows_of_headers_with_weekdays_are_one(client, headers):

@@ -20,6 +20,7 @@ LOST_DAY = (
     "The hours in column {number}, {header!r}, would be lost. Give it a header such as Tuesday or Mon end. "
     "To leave it out, pass --availability-column for each other column of hours, or --availability-column none."
 )
+_CUT_WEEK = " If a week is cut at a separator, put quotes around it."
 _MAX_SAMPLE_LENGTH = 40
 _MAX_CANDIDATES = 10  # for each option
 
@@ -33,10 +34,10 @@ def format_people(columns: list[Column], emails: list[Column], names: list[Name]
 
 def format_doubts(week: WeekLayout, others: list[Column], title: str) -> list[str]:
     return [
-        f"The hours in {_format_headers(week.columns)} may not be free time in every week. The table also has:",
+        f"The hours in {_format_headers(week.columns)} may not be free time in every week.\nThe table also has:",
         *([f"  above the header: {title[:200]!r}"] if title else []),
         *(f"  {_format_headers([column])}: {_format_values(column, 4)}" for column in others),
-        "Remove any rows that are not free time, and put quotes around a week that is cut at a separator.",
+        f"Remove any rows that are not free time.{_CUT_WEEK if week.is_one_cell else ''}",
     ]
 
 

@@ -66,16 +66,18 @@ def iter_tables(all_rows: Iterator[CSVRow]) -> Iterator[Table]:
 
 
 def _assign_headers(header: CSVRow, parts: list[list[str]], rows: Iterator[CSVRow]) -> Iterator[tuple[CSVRow, CSVRow]]:
-    """Yield each row with its header, starting with the header itself. Omit repeated headers and their titles."""
+    """Yield each row with its header, starting with the header itself. Omit titles and repeated headers."""
     yield header, header
     title = ""
     for row, next_row in pairwise(chain(rows, [None])):
-        if row is None or row.cells in parts:
+        if row is None or (row.cells in parts and (header.title or not title)):
             continue
-        if row.may_be_heading and next_row and _is_next_header(next_row, header):
+        if row.may_be_heading and next_row and (next_row.cells in parts or _is_next_header(next_row, header)):
             title = max(row.cells)
             continue
-        if _is_next_header(row, header):
+        if row.cells in parts:  # the first title may change what the hours below it mean
+            header = header._replace(line=row.line, title=title)
+        elif _is_next_header(row, header):
             header, parts = row._replace(title=title), [row.cells]
         title = ""
         yield header, row
@@ -110,13 +112,11 @@ def _read_first_header(rows: Iterator[CSVRow]) -> tuple[CSVRow, list[list[str]],
     """Return the header, the cells of its one or two rows, and the rows below it."""
     first_rows = list(islice(rows, _HEADER_SEARCH_ROWS))
     index = _find_header(first_rows)
-    if index is None:
-        raise FileFormatError(_NO_HEADER_MESSAGE)
     header, start, end = first_rows[index], index, index + 1
     for top in range(max(index - 1, 0), min(index + 1, len(first_rows) - 1)):
         if joined := _join_headers(first_rows[top], first_rows[top + 1]):
             header, start, end = joined, top, top + 2
-    title = " ".join(cell for row in first_rows[:start] for cell in row.cells if cell)
+    title = " ".join([*(cell for row in first_rows[:start] for cell in row.cells if cell), header.title]).strip()
     return header._replace(title=title), [row.cells for row in first_rows[start:end]], chain(first_rows[end:], rows)
 
 
@@ -127,14 +127,15 @@ def _join_headers(upper: CSVRow, lower: CSVRow) -> CSVRow | None:
     is_data = any(check(cell) for cell in lower.cells for check in checks)
     if is_data or not (upper_days or lower_days) or min(upper.filled_count, lower.filled_count) < 2:
         return None
-    cells, above = [], ""
+    cells, above, title = [], "", ""
     for top, bottom in zip_longest(upper.cells, lower.cells, fillvalue=""):
         own = [cell for cell in (bottom, top) if parse_header(cell).kind in ("email", "timezone", *NAME_KINDS)]
         if own and top and bottom and top != bottom and (bottom not in own or len(upper_days) < 2):
             return None  # a person without an email, or a title
         above = "" if own else top or above
+        title += f" {top}" if own and top not in own else ""
         cells.append(f"{above} {bottom}".strip() if bottom and bottom != top else top)
-    return lower._replace(cells=cells, width=max(upper.width, lower.width))
+    return lower._replace(cells=cells, width=max(upper.width, lower.width), title=title.strip())
 
 
 def _rate_rows(rows: list[CSVRow]) -> tuple[bool, int, int, int]:
@@ -144,8 +145,8 @@ def _rate_rows(rows: list[CSVRow]) -> tuple[bool, int, int, int]:
     return has_header, sum(row.has_email for row in split_rows), len(split_rows), sum(bool(row.cells) for row in rows)
 
 
-def _find_header(rows: list[CSVRow]) -> int | None:
-    """Return the index of the row above the first email that looks most like a header."""
+def _find_header(rows: list[CSVRow]) -> int:
+    """Return the index of the row above the first email that looks most like a header. Raise FileFormatError."""
     start = next((index for index, row in enumerate(rows) if _names_email_column(row)), 0)
     with_email = [index for index in range(start, len(rows)) if rows[index].has_email]
     # A title may contain an address too: "Contact:,hr@example.org".
@@ -160,7 +161,7 @@ def _find_header(rows: list[CSVRow]) -> int | None:
     candidates = [index for index in range(start, end) if rows[index].cells and index not in with_email]
     best = max(candidates, key=rate, default=None)
     if best is None or any(_is_data(row) and len(row.cells) == len(rows[best].cells) for row in rows[:best]):
-        return None  # users above the header would be lost
+        raise FileFormatError(_NO_HEADER_MESSAGE)  # users above the header would be lost
     return best
 
 

@@ -18,6 +18,7 @@ _SHIFT = re.compile("days?|workingdays|(?:start|end|from|to|in|out)(?:time)?|tim
 # These only tell a start from an end, and have no column read.
 _START = re.compile(r"\b(?:starts?|begin|from|in|first day|von|beginn|debut|desde|inicio)\b(?: times?)?(?: \d$)?")
 _END = re.compile(r"\b(?:ends?|finish|to|until|out|last day|bis|ende|fin|hasta)\b(?: times?)?(?: \d$)?")
+_DAYS_OFF = re.compile(r"\b(?:off|not?|non|rest|unavailable|closed)\b")
 _ABSENCE = re.compile(
     r"absen[ct]|(?<!last )\bleave\b(?! time)|vacation|holiday|time off|\bpto\b|\bsick|out of office|"
     r"abwesen|urlaub|\bcong[eé]s?\b|ausencia|vacaciones",
@@ -153,7 +154,8 @@ def _holds_weeks(column: Column) -> bool:
 def _holds_days(column: Column) -> bool:
     if _SHIFT.fullmatch(column.words.replace(" ", "")):
         return any(map(values.find_weekdays, column.values))
-    return is_usual(len(cell) > 2 and values.find_weekdays(cell) for cell in column.values)  # M and F may be genders
+    are_days = (len(cell) > 2 and values.find_weekdays(cell) for cell in column.values)  # M and F may be genders
+    return is_usual(are_days) and not _DAYS_OFF.search(column.words)
 
 
 def _find_edge(column: Column) -> re.Pattern[str] | None:
