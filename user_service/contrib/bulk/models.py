@@ -131,7 +131,7 @@ class ImportResult:
         changed_fields: For each field, the number of existing users in which it changed.
         renames: The first of the existing users whose name changed.
         week_changes: The first of the existing users whose week changed.
-        created_in_utc: The number of new users with hours whose time zone is UTC only for lack of another.
+        left_in_utc: The number of users who get hours in UTC: new ones without --timezone, or known ones despite it.
         has_unknown_sharing_emails: Whether a sharing list has an email that had no user before its batch.
         removed_overrides: The number of stored overrides that were removed because a row's `overrides` omits them.
     """
@@ -140,7 +140,7 @@ class ImportResult:
     changed_fields: Counter[str] = field(default_factory=Counter)
     renames: list[Change] = field(default_factory=list)
     week_changes: list[Change] = field(default_factory=list)
-    created_in_utc: int = 0
+    left_in_utc: int = 0
     has_unknown_sharing_emails: bool = False
     removed_overrides: int = 0
 

@@ -82,7 +82,7 @@ def import_batch(
     for row in rows:
         existing = old_calendars.get(row.email, {})
         if not (row.calendars and calendar_store.exceeds_calendar_limit({*existing, *row.calendars}, existing)):
-            upserts[row.email] = _UserUpsert(row, now, timezone or DEFAULT_TIMEZONE)
+            upserts[row.email] = _UserUpsert(row, now, timezone)
 
     outcomes = users.preview_upsert(upserts, dry_run_state.users) if dry_run_state else users.upsert_many(upserts)
     for email, upsert in upserts.items():
@@ -91,8 +91,7 @@ def import_batch(
             result.renames.append(Change(email, upsert.old_name, upsert.fields["name"]))
         if "week" in upsert.changed_fields and len(result.week_changes) < CHANGES_SHOWN:
             result.week_changes.append(Change(email, *map(format_bitmask, (upsert.old_week, upsert.fields["week"]))))
-        if not timezone and upsert.is_new:
-            result.created_in_utc += upsert.row.has_hours_without_timezone
+        result.left_in_utc += upsert.is_left_in_utc and upsert.row.has_hours_without_timezone
         if sharing := upsert.fields.get("sharing"):
             result.has_unknown_sharing_emails |= len(sharing.user_ids) < len(sharing.emails)
         result.removed_overrides += upsert.removed_overrides
@@ -106,34 +105,32 @@ def import_batch(
 class _UserUpsert:
     """A callback for `users.upsert_many` that applies a row, and records which fields of an existing user change."""
 
-    def __init__(self, row: ImportRow, now: datetime, default_timezone: str) -> None:
-        self.row, self.now, self.default_timezone = row, now, default_timezone
+    def __init__(self, row: ImportRow, now: datetime, timezone: str) -> None:
+        self.row, self.now, self.timezone = row, now, timezone
         self.changed_fields: list[str] = []
         self.old_name, self.old_week = "", 0
-        self.is_new, self.removed_overrides = False, 0
+        self.is_left_in_utc, self.removed_overrides = False, 0
         self.fields: dict[str, Any] = {name: value for name, value in row.values.items() if name != "calendars"}
         if sharing := self.fields.get("sharing"):
             self.fields["sharing"] = build_sharing(sharing["rule"], sharing["people"])
 
     def __call__(self, old_user: User | None) -> User:
-        self.is_new = old_user is None or _counts_as_new(old_user)
+        is_new = old_user is None or _counts_as_new(old_user)
+        fields = {"timezone": self.timezone or DEFAULT_TIMEZONE, **self.fields} if is_new else self.fields
+        keeps_utc = old_user is not None and not is_new and old_user.timezone == DEFAULT_TIMEZONE != self.timezone
+        self.is_left_in_utc = keeps_utc if self.timezone else is_new
         if old_user is None:
             # After a concurrent change, this is called again. Discard what an earlier call has recorded.
             self.changed_fields, self.removed_overrides = [], 0
-            return self._build_new_user()
+            fields = {"name": self.row.email.partition("@")[0], "created_at": self.now, **fields}
+            fields.setdefault("updated_at", fields["created_at"])
+            return User(id=generate_user_id(), has_week="week" in fields, **fields)
         self.old_name, self.old_week = old_user.name, old_user.week
-        fields = {"timezone": self.default_timezone, **self.fields} if self.is_new else self.fields
         new_user = apply_changes(old_user, self.now, **fields)
         changed = [name for name in fields if getattr(old_user, name) != getattr(new_user, name)]
         self.changed_fields = [name for name in changed if name not in _TIMESTAMPS]
         self.removed_overrides = len(old_user.overrides.keys() - new_user.overrides.keys())
         return new_user
-
-    def _build_new_user(self) -> User:
-        defaults = {"name": self.row.email.partition("@")[0], "timezone": self.default_timezone, "created_at": self.now}
-        fields: dict[str, Any] = defaults | self.fields
-        fields.setdefault("updated_at", fields["created_at"])
-        return User(id=generate_user_id(), has_week="week" in fields, **fields)
 
 
 def _get_calendars(emails: Sequence[str], dry_run_state: DryRunState | None) -> dict[str, CalendarsByName]:

@@ -122,6 +122,17 @@ def test_user_in_utc_who_never_had_hours_counts_as_new(client):
     assert (get_timezone(client), get_timezone(client, "bob@example.org")) == ("Asia/Tokyo", "UTC")
 
 
+def test_option_that_comes_too_late_says_who_keeps_utc(client, ann):
+    lines = "Name,Email,Hours", "IDA,Mon 9-12", "Ann,ann@example.org,Mon 9-12"
+    import_lines(*lines)
+
+    err = import_lines(*lines, options=["--timezone", "Asia/Tokyo"])
+
+    assert "keep UTC, because --timezone is only for new users: 1. To change that, " in err
+    assert get_timezone(client) == "UTC"
+    assert "keep UTC" not in import_lines(*lines, options=["--timezone", "UTC"])
+
+
 def test_invalid_option_imports_nobody(client):
     assert "--timezone: 'Mars' is not" in import_lines("Name,Email", "IDA", options=["--timezone", "Mars"], code=1)
     assert get_timezone(client) is None

@@ -38,6 +38,8 @@ STDIN = "-"
 OUTCOMES = (*get_args(UpsertOutcome), "bad")
 USERS_SHOWN = 3
 NO_TIMEZONE = "A new user with hours needs a time zone. Fill in the cell, or pass --timezone."
+NEW_IN_UTC = "New users with hours who are in UTC, because the file gives no time zone"
+KNOWN_IN_UTC = "Known users with hours who keep UTC, because --timezone is only for new users"
 HELP = f"""\
 Import the users in FILE (- is standard input): an .xlsx workbook, CSV, vCard or JSON.
 
@@ -190,11 +192,9 @@ class Command(ServiceCommand):
             self.log_change(f"created {self.counts['created']}, updated {self.counts['updated']}")
         for line in self.first_columns.advice.splitlines():
             self.warn(line)
-        if in_utc := self.result.created_in_utc:
-            self.warn(
-                f"New users with hours who are in UTC, because the file gives no time zone: {in_utc}. "
-                "To change that, import them with a column Time zone."
-            )
+        if count := self.result.left_in_utc:
+            who = KNOWN_IN_UTC if self.timezone else NEW_IN_UTC
+            self.warn(f"{who}: {count}. To change that, import them with a column Time zone.")
         if self.as_json:
             self.write_json(self._build_json_summary())
             return
