@@ -108,10 +108,9 @@ class People:
         for email in row.emails:
             if email in self._by_email:
                 is_own = not self._by_email[email].is_other_person(name)
-            elif email in stored_keys:
-                is_own = stored_keys[email] == _build_name_key(name) or (email, stored_keys[email]) not in offered_by
             else:
-                is_own = False
+                key = stored_keys.get(email)
+                is_own = key is not None and (key == _build_name_key(name) or (email, key) not in offered_by)
             if is_own:
                 return email
         return row.email
@@ -137,7 +136,7 @@ class People:
 
 
 def _get_stored_name_keys(emails: list[str]) -> dict[str, str]:
-    records = zip(emails, users.get_records(emails) if emails else [], strict=True)
+    records = zip(emails, users.get_records(emails), strict=True)
     return {email: _build_name_key(decode_user(email, record).name) for email, record in records if record}
 
 

@@ -59,7 +59,7 @@ def iter_batches(rows: Iterable[ImportRow]) -> Iterator[list[ImportRow]]:
 def find_new_users_without_timezone(rows: Sequence[ImportRow]) -> set[str]:
     """Return the emails of rows that would give hours to a new user, although their time zone cell is empty."""
     emails = [row.email for row in rows if row.needs_timezone and row.has_hours_without_timezone]
-    pairs = zip(emails, users.get_records(emails) if emails else [], strict=True)
+    pairs = zip(emails, users.get_records(emails), strict=True)
     return {email for email, record in pairs if record is None or _counts_as_new(decode_user(email, record))}
 
 

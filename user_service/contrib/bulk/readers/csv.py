@@ -172,7 +172,7 @@ def _parse_hours(week: WeekLayout, cells: list[str], choices: ColumnChoices) -> 
     if week.is_one_cell:
         message += f" Use a format such as: {WEEK_EXAMPLE}"
         # Unlike "Intervals", other headers often have remarks such as "flexible" below them, which cost no user.
-        if week.columns[0].header.kind != "intervals" and not has_range(week.build_text(cells)):
+        if week.columns[0].words != "intervals" and not has_range(week.build_text(cells)):
             return (), [f"The availability is not imported. {message}"]
     elif message.startswith("Cannot read"):
         message += " For a day off, write off."

@@ -61,8 +61,7 @@ KIND_PATTERNS = {
     ),
     **{field: _compile(field.replace("_", " ")) for field in PROFILE_FIELDS if field != "name"},
     "timezone": _compile(r"time zone|\btz\b|zeitzone|fuseau horaire|zona horaria"),
-    "intervals": _compile("intervals"),
-    "availability": _compile("availability|verfugbarkeit|disponibilites?|disponibilidad"),
+    "availability": _compile("intervals|availability|verfugbarkeit|disponibilites?|disponibilidad"),
     "unused_name_part": _compile(
         r"middle|prefix|suffix|initial|title|phonetic|yomi|segundo nombre|\bzweit|\bweitere|^отчество"
     ),

@@ -18,7 +18,7 @@ from user_service.contrib.bulk.serializers import UserImportSerializer
 
 # Columns that `export_users` writes. Other products may use the same headers for other data.
 _EXPORT_FIELDS = ("week", "created_at", "updated_at")
-_KINDS_WITH_OWN_RULES = ("", "email", "login", "unused_name_part", *NAME_KINDS, "timezone", "intervals", "availability")
+_KINDS_WITH_OWN_RULES = ("", "email", "login", "unused_name_part", *NAME_KINDS, "timezone", "availability")
 
 
 class Layout(NamedTuple):
