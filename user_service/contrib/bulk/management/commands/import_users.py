@@ -1,5 +1,6 @@
 """Import users from a file."""
 
+import gc
 import os
 import signal
 import stat
@@ -79,6 +80,7 @@ class Command(ServiceCommand):
         parser.add_argument("--24-hour", action="store_true", help="Read a workbook's time cell of 1:00 as 01:00.")
 
     def handle(self, *args: Any, **options: Any) -> None:
+        gc.set_threshold(50_000)  # rows leave no cycles, and searching all users for some takes a tenth of the time
         self.as_json: bool = options["json"]
         self.dry_run: bool = options["dry_run"]
         self.counts: Counter[str] = Counter(dict.fromkeys(OUTCOMES, 0))
