@@ -117,8 +117,8 @@ class _UserUpsert:
     def __call__(self, old_user: User | None) -> User:
         is_new = old_user is None or _counts_as_new(old_user)
         fields = {"timezone": self.timezone or DEFAULT_TIMEZONE, **self.fields} if is_new else self.fields
-        keeps_utc = old_user is not None and not is_new and old_user.timezone == DEFAULT_TIMEZONE != self.timezone
-        self.is_left_in_utc = keeps_utc if self.timezone else is_new
+        keeps_utc = old_user is not None and not is_new and old_user.timezone == DEFAULT_TIMEZONE
+        self.is_left_in_utc = (keeps_utc and self.timezone != DEFAULT_TIMEZONE) if self.timezone else is_new
         if old_user is None:
             # After a concurrent change, this is called again. Discard what an earlier call has recorded.
             self.changed_fields, self.removed_overrides = [], 0

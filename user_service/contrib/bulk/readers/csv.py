@@ -26,8 +26,6 @@ from user_service.contrib.bulk.readers.values import FORMULA_ERROR, NO_RESULT, e
 from user_service.contrib.bulk.readers.week_layouts import WeekLayout
 from user_service.contrib.bulk.serializers import OptionalNameImportSerializer
 
-_QUOTES_REMEDY = "Put quotes around cells that contain the separator."
-
 
 def read_tables(rows: Iterator[CSVRow], choices: ColumnChoices) -> Iterator[ImportRow]:
     """Raise FileFormatError at once if the columns of the first table cannot be selected."""
@@ -125,7 +123,8 @@ def _validate_cells(layout: Layout, header: CSVRow, row: CSVRow) -> None:
     has_cells_without_header = len(row.cells) > len(header.cells)
     # With a column for each day, one unquoted separator moves all later hours to other days.
     if surplus > 0 and (has_cells_without_header or (layout.week and len(layout.week.columns) > 1)):
-        raise ParseError(f"This row has {row.width} cells, but the header has {header.width}. {_QUOTES_REMEDY}")
+        remedy = "Put quotes around cells that contain the separator."
+        raise ParseError(f"This row has {row.width} cells, but the header has {header.width}. {remedy}")
     if has_cells_without_header:
         remedy = f"Add one, or move {row.cells[-1]!r} into the column that it belongs to."
         if layout.week:

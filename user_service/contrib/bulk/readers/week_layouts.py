@@ -6,7 +6,6 @@ from dataclasses import dataclass
 from functools import cached_property, lru_cache
 from itertools import chain
 
-from common.domain.week import DAYS
 from user_service.contrib.bulk.hours import parse_hours
 from user_service.contrib.bulk.readers import hour_values as values
 from user_service.contrib.bulk.readers.columns import Column
@@ -14,7 +13,7 @@ from user_service.contrib.bulk.readers.columns import Column
 # The columns with the times of a day: one with ranges, or a start and an end.
 Times = tuple[Column, ...]
 
-_WHOLE_WEEK_OFF = f"{DAYS[0]}-{DAYS[-1]} off"
+_WHOLE_WEEK_OFF = "Mon-Sun off"
 _RANGE_SEPARATOR = re.compile(r"(?<=[\dm]) ?[/+|] ?(?=\d)", re.IGNORECASE)
 
 
