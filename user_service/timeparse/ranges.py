@@ -134,7 +134,8 @@ def _find_span(start: _Time, end: _Time) -> _Span | None:
     On the 12-hour clock, a time without am or pm takes the half of the day that gives the shortest range. A starting
     12 is noon. The only other ties, such as `1-5`, are valid as written: see `validate_half_of_day`.
     """
-    if bool(start.meridiem) == bool(end.meridiem) and (span := _build_span(start, end)):
+    is_half_of_night = int(start.hour) == 0 or end.format() == MIDNIGHT  # 00:00-6am and 10pm-24:00 have one reading
+    if (is_half_of_night or bool(start.meridiem) == bool(end.meridiem)) and (span := _build_span(start, end)):
         return span
     if not start.fits_12_hour_clock or not end.fits_12_hour_clock:
         return None
