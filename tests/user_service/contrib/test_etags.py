@@ -51,14 +51,14 @@ def test_304_confirms_only_the_requested_format(send, path):
 
 
 @pytest.mark.parametrize("path", RESOURCES)
-def test_caches_must_revalidate_every_format_but_pages(send, path):
+def test_caches_must_revalidate_every_format_and_store_no_page(send, path):
     formats, method, body = RESOURCES[path]
 
     for media_type in formats:
         response = send("GET", Accept=media_type)
         revalidated = send("GET", Accept=media_type, **{"If-None-Match": response["ETag"]})
 
-        expected = None if media_type == HTML else "no-cache"
+        expected = "no-store" if media_type == HTML else "no-cache"
         assert (response.get("Cache-Control"), revalidated.get("Cache-Control")) == (expected, expected)
     assert send(method, body)["Cache-Control"] == "no-cache"
 

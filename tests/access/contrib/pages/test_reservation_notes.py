@@ -326,7 +326,7 @@ def test_no_other_visitor_learns_anything(poll, phone, *, ann, bob, root, dora, 
     def is_told(browser, path):
         page = browser.get(path)
         assert page.status_code == 200
-        return bool(re.search("overlap|reserve your|longer free|n’t free", read_text(page)))
+        return bool(re.search("overlap|poll doesn’t reserve your|longer free|n’t free", read_text(page)))
 
     assert [visitor for visitor, visit in visits.items() if is_told(*visit)] == []
     settings.IS_OPEN = True

@@ -75,7 +75,7 @@ def test_conflict_in_a_poll_does_not_tell_whose_calendar_is_unread(api_request, 
 
 @pytest.mark.parametrize(("fields", "time"), [({}, "00:00"), ({"timezone": "Asia/Tokyo"}, "09:00")])
 def test_conflict_says_how_far_a_calendar_has_been_read(client, book, fields, time):
-    with time_machine.travel("2028-12-01T12:00Z"):
+    with time_machine.travel("2028-01-04T12:00Z"):
         put(client, WORK, calendar())
         sync_due()
 
