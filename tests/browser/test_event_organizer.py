@@ -342,7 +342,7 @@ def test_page_asks_about_a_date_of_a_series_that_it_showed_as_free(open_page, sy
 
     schedule_button(page).click()
 
-    expect(page.get_by_text(f"Without Bob: {later:%a %-d %b}", exact=True)).to_be_visible()
+    expect(page.get_by_text(f"Not free on {later:%a %-d %b}: Bob", exact=True)).to_be_visible()
     page.get_by_role("button", name="Skip these dates").click()
     expect(page.locator(f"#date-{later}")).to_contain_text("Canceled")
 

@@ -78,3 +78,31 @@ def test_organizer_who_has_answered_is_not_asked(poll, browser):
     poll.schedule()
 
     assert BUTTON not in read_text(browser.get(poll.path))
+
+
+def test_she_is_refused_during_another_meeting(poll, browser, book):
+    poll.schedule()
+    assert book() == 201
+    before = poll.stored
+
+    page = press(browser, browser.get(poll.path), BUTTON)
+
+    assert (page.status_code, poll.stored) == (409, before)
+    assert "You have another meeting at that time." in read_text(page)
+
+
+@pytest.mark.parametrize(("has_login", "reserved"), [(True, 2), (False, 0)], ids=["login", "key"])
+def test_she_moves_with_her_series_where_she_has_no_other_meeting(api_request, ann, browser, book, has_login, reserved):
+    poll = Poll(api_request, ann, weekdays=["monday", "tuesday"], min_attendees=1)
+    poll.call("PUT", "/people/Ben", {"intervals": [{"day": "monday", "start": "09:00", "end": "12:00"}]})
+    series = {"repeat": "weekly", "until": "2030-01-22"}
+    poll.schedule(start="2030-01-08T09:00:00Z", end="2030-01-08T10:00:00Z", **series)
+    press(browser, browser.get(poll.path), BUTTON)
+    assert book() == 201
+    mover = browser if has_login else open_browser(poll.key)
+
+    page = mover.post(f"{poll.path}/slot", {"begin": "2030-01-07T09:00", "timezone": "UTC", **series})
+    press(mover, page, "Change it")
+
+    assert count_reservations(poll) == reserved
+    assert ("You attend at the new time too" in read_text(page)) == has_login

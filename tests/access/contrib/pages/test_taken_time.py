@@ -482,8 +482,8 @@ def test_page_asks_only_about_the_dates_of_a_series_that_it_showed_as_free(poll,
 
     page = press_schedule(poll, absences=shown, **SERIES)
 
-    assert "Without Dora: Mon 21 Jan " in read_text(page)
-    assert "Cleo:" not in read_text(page)
+    assert "Not free on Mon 21 Jan: Dora " in read_text(page)
+    assert "Not free on Mon 7 Jan" not in read_text(page)
     skipping = read_form(page) | {"slot": f"{SLOT['start']}/{SLOT['end']}/2030-01-21"}
     assert open_browser(poll.key).post(f"{poll.path}/slot", skipping).status_code == 302
     assert get_reserved(poll) == ["07 09:00-10:00"]

@@ -78,7 +78,7 @@ def test_new_time_is_confirmed_as_it_was_typed(organizer: Client, poll: str) -> 
     [
         ({"begin": "2030-01-06T23:00", "repeat": ""}, "23:00"),
         ({"begin": "2030-01-06T15:00", "repeat": ""}, "other hours than Sun 6 Jan"),
-        ({"begin": "2030-01-06T23:00", "until": "2030-01-13"}, "Without Dora: Sun 6 Jan"),
+        ({"begin": "2030-01-06T23:00", "until": "2030-01-13"}, "Not free on Sun 6 Jan"),
     ],
 )
 def test_conflict_is_confirmed_as_it_was_typed(organizer: Client, poll: str, typed: dict[str, str], text: str) -> None:

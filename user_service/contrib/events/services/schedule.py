@@ -9,11 +9,11 @@ from django.utils.translation import gettext
 
 from common.api.exceptions import Conflict, InvalidRequest
 from user_service.contrib.events import store
-from user_service.contrib.events.models import Event, EventAggregate, Series, Slot, changes
+from user_service.contrib.events.models import Event, EventAggregate, Participant, Series, Slot, changes
 from user_service.contrib.events.models.changes import Gains, IfBusy
-from user_service.contrib.events.models.reserving import Needs, with_all_time_reserved
+from user_service.contrib.events.models.reserving import Needs, with_all_time_reserved, with_attendance
 from user_service.contrib.events.permissions import Credentials
-from user_service.contrib.events.services.attendance import check_can_decline
+from user_service.contrib.events.services.attendance import can_attend, check_can_decline
 from user_service.contrib.events.services.booking import build_rescheduled_booking
 from user_service.contrib.events.services.changes import Edit, change_meeting
 from user_service.contrib.events.services.validation import (
@@ -30,10 +30,13 @@ def schedule_event(
     credentials: Credentials,
     series: Series | None = None,
     needs: Needs | None = None,
+    *,
+    brings_organizer: bool = False,
 ) -> EventAggregate:
     """Schedule a poll, which reserves the time of its users. If `slot` is None, reopen it.
 
     Without `needs`, nobody is checked, and all time is reserved. A booking ignores it: see `reschedule_booking`.
+    `brings_organizer` marks the new hours for the one whom `get_moving_organizer` returns.
 
     Raises:
         UnknownEvent: There is no such event.
@@ -47,6 +50,8 @@ def schedule_event(
 
     def edit(aggregate: EventAggregate) -> EventAggregate:
         new = build_rescheduled(aggregate, slot, series, credentials)
+        if brings_organizer:
+            new = _with_moving_organizer(aggregate, new, credentials)
         if needs is None:
             return with_all_time_reserved(new)
         validate_week_horizon(aggregate.event, new, timezone.now())
@@ -55,6 +60,30 @@ def schedule_event(
         return new
 
     return _change_poll(event_id, edit, needs)
+
+
+def preview_forced_schedule(aggregate: EventAggregate, event: Event, credentials: Credentials) -> EventAggregate:
+    """Return what `schedule_event` would save with `brings_organizer`, and without `needs`."""
+    new = build_rescheduled(aggregate, event.slot, event.series, credentials)
+    return with_all_time_reserved(_with_moving_organizer(aggregate, new, credentials))
+
+
+def get_moving_organizer(aggregate: EventAggregate, credentials: Credentials) -> Participant | None:
+    """Return the marked answer with which the organizer attends her poll, if these credentials may add hours to it."""
+    own = credentials.get_own_participant(aggregate)
+    if own is None or own.is_user or not can_attend(own, credentials):
+        return None
+    return own if aggregate.event_for_participant(own).upcoming_meetings(timezone.now()) else None
+
+
+def _with_moving_organizer(old: EventAggregate, new: EventAggregate, credentials: Credentials) -> EventAggregate:
+    organizer = get_moving_organizer(old, credentials)
+    answer = organizer and new.get_participant(organizer.name)
+    new_slots = set(new.event.upcoming_meetings(timezone.now())).difference(old.event.meetings)
+    if not (answer and new_slots):
+        return new
+    meetings = {day: slot for day, slot in new.event.meetings_by_date.items() if slot in new_slots}
+    return new.with_participant(answer.name, with_attendance(new.event, answer, meetings))
 
 
 def reschedule_booking(

@@ -26,7 +26,7 @@ ATTENDANCE_ACTIONS = ("remove", "rejoin", "miss", "come", "attend")
 HAS_OTHER_MEETING = gettext_lazy(
     "You have another meeting at that time. Decline it, or ask the organizer to reschedule."
 )
-NO_LONGER_FREE = gettext_lazy("You are no longer free at that time. Free it up, or ask the organizer to reschedule.")
+NOT_FREE = gettext_lazy("You aren’t free at that time. Free it up, or ask the organizer to reschedule.")
 
 
 def render_attendance(
@@ -64,7 +64,7 @@ def update_attendance(request: HttpRequest, event_id: str, email: str) -> HttpRe
             day = parse_series_date(data.get("miss") or data.get("come", ""))
             set_absence(event_id, data.get("person", ""), day, credentials, is_absent=bool(data.get("miss")))
     except NotFree as exc:
-        error = HAS_OTHER_MEETING if data.get("attend") else NO_LONGER_FREE
+        error = HAS_OTHER_MEETING if data.get("attend") else NOT_FREE
         return render_attendance(request, event_id, email, caller, exc.status_code, error=error)
     return render_attendance(request, event_id, email, caller)
 

@@ -6,7 +6,7 @@ from zoneinfo import ZoneInfo
 from django.http import HttpRequest, HttpResponse, HttpResponseRedirect
 from django.shortcuts import render
 from django.utils import timezone
-from django.utils.translation import gettext
+from django.utils.translation import gettext, gettext_lazy
 
 from common.api.exceptions import Conflict, InvalidRequest
 from user_service.contrib.events import store as event_store
@@ -32,8 +32,12 @@ from user_service.contrib.pages.grid import has_time_to_respond
 from user_service.contrib.pages.key_policy import activate_key
 from user_service.contrib.pages.paths import event_path, series_date_path
 from user_service.contrib.pages.permissions import require_organizer
-from user_service.contrib.pages.views.attendance import HAS_OTHER_MEETING, NO_LONGER_FREE
+from user_service.contrib.pages.views.attendance import HAS_OTHER_MEETING, NOT_FREE
 from user_service.contrib.pages.views.base import Confirmation, ConfirmView, EventPageView
+
+_ORGANIZER_HAS_OTHER_MEETING = gettext_lazy(
+    "You have another meeting at that time. Decline it, or choose another time."
+)
 
 
 class ManageParticipantsView(ConfirmView):
@@ -48,7 +52,7 @@ class ManageParticipantsView(ConfirmView):
             try:
                 undo_decline(event_id, name, credentials)
             except NotFree as exc:
-                raise Conflict(str(NO_LONGER_FREE)) from exc
+                raise Conflict(str(NOT_FREE)) from exc
             return HttpResponseRedirect(event_path(event_id))
         if name := request.POST.get("attend"):
             try:
@@ -58,7 +62,10 @@ class ManageParticipantsView(ConfirmView):
             return HttpResponseRedirect(event_path(event_id))
         require_organizer(request, aggregate.event)
         if "attend_as_organizer" in request.POST:
-            attend_as_organizer(event_id, credentials)
+            try:
+                attend_as_organizer(event_id, credentials)
+            except NotFree as exc:
+                raise Conflict(str(_ORGANIZER_HAS_OTHER_MEETING)) from exc
             return HttpResponseRedirect(event_path(event_id))
         if name := request.POST.get("renew"):
             return self._renew_link(aggregate, name, credentials)

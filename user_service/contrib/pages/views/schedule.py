@@ -27,7 +27,13 @@ from user_service.contrib.events.formatting import (
 from user_service.contrib.events.models import Event, EventAggregate
 from user_service.contrib.events.models.changes import compute_dropped_meetings, keeps_upcoming_meetings
 from user_service.contrib.events.models.reserving import Needs
-from user_service.contrib.events.services.schedule import restore_date, schedule_event, skip_date
+from user_service.contrib.events.services.schedule import (
+    get_moving_organizer,
+    preview_forced_schedule,
+    restore_date,
+    schedule_event,
+    skip_date,
+)
 from user_service.contrib.pages.authentication import get_credentials
 from user_service.contrib.pages.context.schedule import format_conflicts, format_dropped_meetings
 from user_service.contrib.pages.context.schedule_fields import get_typed_fields
@@ -70,7 +76,8 @@ class ScheduleView(ConfirmView):
             raise InvalidRequest(_format_errors(exc)) from None
 
     def _schedule(self, new_event: Event, needs: Needs | None) -> HttpResponse:
-        schedule_event(new_event.id, new_event.slot, get_credentials(self.request), new_event.series, needs)
+        credentials = get_credentials(self.request)
+        schedule_event(new_event.id, new_event.slot, credentials, new_event.series, needs, brings_organizer=True)
         return HttpResponseRedirect(event_path(new_event.id))
 
     def _schedule_poll(self, aggregate: EventAggregate, new_event: Event, needs: Needs | None) -> HttpResponse:
@@ -88,13 +95,21 @@ class ScheduleView(ConfirmView):
             return self._schedule(new_event, None if is_forced else needs)
         except NotFree as exc:
             if new_event.series:
-                return self._confirm(new_event, self._build_series_confirmation(new_event, exc.extra["absences"]))
+                confirmation = self._build_series_confirmation(new_event, exc.extra["absences"])
+                return self._confirm_conflict(aggregate, new_event, confirmation)
             title, text = exc.page_message, gettext("%(time)s: schedule it anyway?")
         except OutsideHours:
             title = gettext("That’s outside the hours of this poll")
             text = gettext("You asked about other hours than %(time)s. Schedule it anyway?")
         text %= {"time": self._format_schedule(new_event)}
-        return self._confirm(new_event, _build_conflict_confirmation(self._get_form_url(), title, text))
+        confirmation = _build_conflict_confirmation(self._get_form_url(), title, text)
+        return self._confirm_conflict(aggregate, new_event, confirmation)
+
+    def _confirm_conflict(
+        self, aggregate: EventAggregate, new_event: Event, confirmation: Confirmation
+    ) -> HttpResponse:
+        forced = preview_forced_schedule(aggregate, new_event, get_credentials(self.request))
+        return self._confirm(new_event, replace(confirmation, warning=_format_forced_warning(forced)))
 
     def _confirm(self, new_event: Event, confirmation: Confirmation) -> HttpResponse:
         """Render a confirmation of a schedule. A series keeps its skipped weeks when it moves, so list them."""
@@ -130,7 +145,7 @@ class ScheduleView(ConfirmView):
             else:
                 possible_meetings.append(meeting)
         lines = [
-            gettext("Without %(names)s: %(dates)s") % {"names": names, "dates": format_truncated_list(days)}
+            gettext("Not free on %(dates)s: %(names)s") % {"names": names, "dates": format_truncated_list(days)}
             for names, days in days_by_blocking_names.items()
         ]
         alternative = format_meetings_value(new_event.occurrences, possible_meetings)
@@ -154,11 +169,13 @@ class ScheduleView(ConfirmView):
                 )
         text %= {"agreed": self._format_schedule(event), "time": self._format_schedule(new_event)}
         dropped = compute_dropped_meetings(event, new_event)
-        text = " ".join([text, *format_dropped_meetings(dropped, tz)])
+        sentences = [text, *format_dropped_meetings(dropped, tz)]
+        if new_event.slot and get_moving_organizer(aggregate, get_credentials(self.request)):
+            sentences.append(gettext("You attend at the new time too, unless you have another meeting then."))
         return Confirmation(
             action=action,
             title=title,
-            text=text,
+            text=" ".join(sentences),
             warning=_render_declined_warning(aggregate, is_reopening=not new_event.slot),
             confirm_label=confirm_label,
             cancel_label=gettext("Keep it"),
@@ -169,6 +186,22 @@ class ScheduleView(ConfirmView):
         if not event.slot:
             return ""
         return format_schedule(event, self.get_timezone(event), timezone.now())
+
+
+def _format_forced_warning(forced: EventAggregate) -> str:
+    """Return what *Schedule anyway* does to the users of a poll. `forced` is its result."""
+    users, now = [user for _, user in forced.reserving_participants], timezone.now()
+    sentences = []
+    if any(forced.event_for_participant(user).upcoming_meetings(now) for user in users):
+        sentences.append(
+            gettext(
+                "If you schedule it anyway, those who aren’t free are booked all the same, even over other meetings."
+            )
+        )
+    if left_out := [user.name for user in users if forced.left_out_for_owner(user)]:
+        text = gettext("It takes place without %(names)s where they have marked none of its time.")
+        sentences.append(text % {"names": format_truncated_list(left_out)})
+    return " ".join(sentences)
 
 
 def _render_declined_warning(aggregate: EventAggregate, *, is_reopening: bool) -> str:

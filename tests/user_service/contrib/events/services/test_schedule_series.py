@@ -239,7 +239,7 @@ def test_event_on_weekdays_can_repeat(organizer: Client, guest: Client, time_mac
 
     assert "Until: A series needs its last date." in endless
     assert f'<a class="button" href="{path}?another&amp;repeat=weekly' in endless
-    assert "Without Ben: Tue 12 Mar, Tue 19 Mar," in confirmation.content.decode()
+    assert "Not free on Tue 12 Mar, Tue 19 Mar," in confirmation.content.decode()
     assert "The last date must be after the start" in rejected.content.decode()
     assert scheduled.status_code == 302
     page = guest.get(path).content.decode()
@@ -268,7 +268,7 @@ def test_series_skips_dates_on_which_participants_are_unavailable(
     event = path.replace("event", "events")
 
     confirmation = organizer.post(f"{path}/slot", form)
-    assert "Without Ann: Mon 4 Mar and Mon 18 Mar" in confirmation.content.decode()
+    assert "Not free on Mon 4 Mar and Mon 18 Mar: Ann" in confirmation.content.decode()
     press(organizer, f"{path}/slot", confirmation, "Skip these dates")
     scheduled = api_request("GET", event).json()
     assert (scheduled["slot"]["start"][:10], scheduled["series"]["skipped"]) == (
