@@ -176,6 +176,7 @@ def test_only_her_own_decline_is_shown_as_declined(team, bob, cleo):
     assert "Cleo can’t come, and won’t get an email." in next_move
     assert "Can’t come" in read_text(laptop.get("/start"))
     assert all("eclined" not in text for text in (own, next_move, removal))
+    assert laptop.get(f"{path}/calendar").status_code == 409
 
 
 @pytest.mark.parametrize("has_declined", [False, True])

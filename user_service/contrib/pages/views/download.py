@@ -24,9 +24,10 @@ class CalendarDownloadView(EventPageView):
 
     def get(self, request: HttpRequest, event_id: str, **kwargs: Any) -> HttpResponse:
         aggregate = event_store.get(event_id)
-        if participant := get_visitor_credentials(request, aggregate).get_own_participant(aggregate):
-            attended = aggregate.event_for_participant(participant)
-            if aggregate.event.slot and attended.slot is None:
+        if visitor := get_visitor_credentials(request, aggregate).get_visitor(aggregate):
+            attended = aggregate.event_for_participant(visitor)
+            is_absent = visitor not in aggregate.participants.values() or attended.slot is None
+            if aggregate.event.slot and is_absent:
                 raise Conflict(gettext("You’re not attending, so there is nothing to add to your calendar."))
             aggregate = aggregate.with_event(attended)
         event = aggregate.event
