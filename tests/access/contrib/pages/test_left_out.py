@@ -31,6 +31,7 @@ DORA = "dora@example.org"
 SERIES = {"repeat": "weekly", "until": "2030-01-21"}
 WITHOUT = "This meeting takes place without you"
 SUBJECT = "Scheduled without you: Lunch"
+PARTLY = "Not all of this meeting’s time is reserved for you."
 
 both_answers = pytest.mark.parametrize("answer", ["marks", "week"])
 with_week = pytest.mark.parametrize("answer", ["week"])
@@ -453,3 +454,56 @@ def test_invitations_name_her_once_she_comes_despite_her_calendar(api_request, p
 
     [invitation] = take_emails()
     assert "Attendees: Ben and Dora" in get_text(invitation)
+
+
+@both_answers
+@pytest.mark.parametrize("place", ["page", "email"])
+def test_she_is_told_of_the_part_that_she_lacks_and_can_come_for_it(poll, phone, book, take_emails, place):
+    poll.schedule(**at("10:00", "11:00"), **SERIES)
+    assert PARTLY not in get_text(*take_emails())
+    cancel = book(**at("11:00", "12:00"), **SERIES)
+    poll.schedule(**at("10:00", "12:00"), **SERIES)
+
+    [update] = take_emails()
+    assert PARTLY in get_text(update)
+    assert PARTLY not in get_calendar(update).events[0]["DESCRIPTION"]
+    browser, url = (phone, poll.path) if place == "page" else (open_browser(), get_link(update))
+    target = f"{url}/people" if place == "page" else url
+    assert "7 Jan, 14 Jan and 21 Jan. I can come for all of it" in read_text(browser.get(url))
+    assert browser.post(target, {"attend": "Dora"}).status_code == 409
+    assert get_reserved(poll) == ["07 10:00-11:00", "14 10:00-11:00", "21 10:00-11:00"]
+
+    cancel()
+    page = browser.post(target, {"attend": "Dora"}, follow=True)
+
+    assert get_reserved(poll) == ["07 10:00-12:00", "14 10:00-12:00", "21 10:00-12:00"]
+    assert "only part" not in read_text(page)
+    assert [email for email in take_emails() if "Lunch" in email["Subject"]] == []
+
+
+def test_download_has_no_entry_for_someone_who_is_out_of_the_meeting(poll, dora, phone):
+    poll.schedule()
+    poll.decline("Dora", dora)
+
+    assert phone.get(f"{poll.path}/calendar").status_code == 409
+
+
+# Schedule anyway
+
+
+@pytest.mark.parametrize("series", [{}, SERIES], ids=["single", "series"])
+@pytest.mark.parametrize("hour", [9, 11, 14], ids=["busy", "unmarked", "outside the poll"])
+def test_confirmation_says_whom_schedule_anyway_books(poll, book, take_emails, series, hour):
+    poll.call("PATCH", "", {"min_attendees": None})
+    book(**at(f"{hour:02}:00", f"{hour + 1}:00"), **SERIES)
+    browser, is_booked = open_browser(poll.key), hour != 11
+
+    page = browser.post(f"{poll.path}/slot", {"begin": f"2030-01-07T{hour:02}:00", "timezone": "UTC", **series})
+    press(browser, page, "Schedule anyway")
+
+    text = read_text(page)
+    assert "Without" not in text
+    assert ("are booked all the same" in text, "takes place without Dora" in text) == (is_booked, not is_booked)
+    assert bool(get_reserved(poll)) == is_booked
+    [email] = take_emails()
+    assert bool(re.search("Attendees: .*Dora", get_text(email))) == is_booked

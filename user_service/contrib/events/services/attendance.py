@@ -86,9 +86,9 @@ def undo_decline(event_id: str, name: str, credentials: Credentials) -> None:
 
 
 def attend(event_id: str, name: str, credentials: Credentials) -> None:
-    """Reserve the upcoming meetings that a poll has left a user out of, except those at which she has another meeting.
+    """Reserve the upcoming meetings that a poll has left a user out of, in whole or in part.
 
-    Her calendars and her answer do not count. The hours are added to her marks.
+    Only her other meetings prevent that. Her calendars and her answer do not count. The hours are added to her marks.
 
     Raises:
         UnknownEvent, UnknownParticipant: There is no such event or participant.
@@ -97,22 +97,23 @@ def attend(event_id: str, name: str, credentials: Credentials) -> None:
         NotFree: She has another meeting on each of those dates.
     """
     now = timezone.now()
-    left_out: dict[date, Slot] = {}
+    missing: dict[date, Slot] = {}
 
     def edit(aggregate: EventAggregate) -> EventAggregate:
-        nonlocal left_out
+        nonlocal missing
         user = aggregate.get_participant(name)
         if user is None:
             raise UnknownParticipant(name)
         if not can_attend(user, credentials):
             raise PermissionDenied(gettext("Only %(name)s can do this, after logging in.") % {"name": user.name})
         left_out = compute_upcoming_left_out(aggregate.event, user, now)
-        if not left_out:  # the form was submitted twice
+        missing = left_out | aggregate.partly_reserved_for_owner(user, now)
+        if not missing:  # the form was submitted twice
             return aggregate
-        return aggregate.with_participant(name, with_attendance(aggregate.event, user, left_out))
+        return aggregate.with_participant(name, with_attendance(aggregate.event, user, missing))
 
     def get_blocking(_aggregate: EventAggregate, busy: Conflicts) -> Conflicts:
-        return {other: slots for other, slots in busy.items() if set(left_out.values()) <= set(slots)}
+        return {other: slots for other, slots in busy.items() if set(missing.values()) <= set(slots)}
 
     credentials.check_rate_limit(RateLimit.UPDATE)
     change_meeting(

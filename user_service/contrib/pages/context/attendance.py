@@ -10,10 +10,14 @@ from user_service.access.models import Caller
 from user_service.contrib.events.formatting import format_truncated_list
 from user_service.contrib.events.models import EventAggregate
 from user_service.contrib.events.permissions import Credentials
-from user_service.contrib.events.services.attendance import get_attendee_conflicts
+from user_service.contrib.events.services.attendance import can_attend, get_attendee_conflicts
 from user_service.contrib.notifications.services.recipients import get_account_timezones
 from user_service.contrib.pages.context.dates import DateList, build_date_list
-from user_service.contrib.pages.context.reservations import LeftOutNotice, build_left_out_notice
+from user_service.contrib.pages.context.reservations import (
+    LeftOutNotice,
+    build_left_out_notice,
+    format_partly_reserved_dates,
+)
 from user_service.contrib.pages.context.summary import build_summary
 
 
@@ -24,6 +28,8 @@ class AttendeeRow(NamedTuple):
     has_declined: bool
     dates: DateList | None
     left_out: LeftOutNotice | None
+    partly_reserved_dates: str
+    can_attend: bool
 
 
 def build_attendance_context(
@@ -51,7 +57,11 @@ def build_attendance_context(
                 dates = build_date_list(aggregate, participant, credentials, conflicts, tz, changed_date=accepted_date)
                 has_declined = participant in declined
                 left_out = None if has_declined else build_left_out_notice(aggregate, participant, credentials, tz, now)
-                attendees.append(AttendeeRow(participant.name, has_declined, dates, left_out))
+                partly_reserved = "" if has_declined else format_partly_reserved_dates(aggregate, participant, tz, now)
+                is_owner = can_attend(participant, credentials)
+                attendees.append(
+                    AttendeeRow(participant.name, has_declined, dates, left_out, partly_reserved, is_owner)
+                )
     names = [participant.name for participant in aggregate.participants.values()]
     return {
         "title": event.title,

@@ -36,6 +36,7 @@ class ReservationNotice(NamedTuple):
     overlapping_dates: str
     unreserved_dates: str  # she is not left out, because 1.19 has stored her answer without her email
     partly_reserved_dates: str
+    can_attend: bool
     calendars_path: str
 
 
@@ -89,8 +90,15 @@ def build_reservation_notice(
         _format_dates(overlapping, tz),
         _format_dates(unreserved, tz),
         _format_dates(partly_reserved, tz),
+        can_attend(participant, credentials),
         calendars_path(email),
     )
+
+
+def format_partly_reserved_dates(
+    aggregate: EventAggregate, participant: Participant, tz: ZoneInfo, now: datetime
+) -> str:
+    return _format_dates(list(aggregate.partly_reserved_for_owner(participant, now).values()), tz)
 
 
 def _format_dates(meetings: Sequence[Slot], tz: ZoneInfo) -> str:
