@@ -43,8 +43,11 @@ def parse_ranges(text: str) -> list[dict[str, str]]:
 
 
 def parse_partial_week(text: str) -> tuple[list[dict[str, str]], list[str]]:
-    """Like `parse_ranges`, for a text that others may complete. Also return the days that it says are off."""
-    groups = build_groups(parse_entries(text))
+    """Like `parse_ranges`, for a text that others may complete. Also return the days that it says are off.
+
+    The text can have nights, such as `Mon 22:00-06:00`. Such an interval ends at 24:00, and has a `next_day_end`.
+    """
+    groups = build_groups(parse_entries(text, allows_nights=True))
     intervals = build_intervals(groups)
     named_days = dict.fromkeys(day for group in groups for day in group.days)
     working_days = {interval["day"] for interval in intervals}

@@ -26,8 +26,8 @@ class _Hours(NamedTuple):
         return True
 
     @property
-    def times(self) -> tuple[str, str] | None:
-        return (self.range.start, self.range.end) if self.range else None
+    def times(self) -> tuple[str, str, str] | None:
+        return (self.range.start, self.range.end, self.range.next_day_end) if self.range else None
 
 
 def build_intervals(groups: Sequence[Group]) -> list[dict[str, str]]:
@@ -39,11 +39,18 @@ def build_intervals(groups: Sequence[Group]) -> list[dict[str, str]]:
         for day in group.days:
             hours_by_day[day] = _add_group(hours_by_day[day], group, uses_24_hour_clock=uses_24_hour_clock)
     return [
-        {"day": day, "start": hours.range.start, "end": hours.range.end}
+        _build_interval(day, hours.range)
         for day, day_hours in hours_by_day.items()
         for hours in day_hours
         if hours.range
     ]
+
+
+def _build_interval(day: str, time_range: Range) -> dict[str, str]:
+    interval = {"day": day, "start": time_range.start, "end": time_range.end}
+    if time_range.next_day_end:
+        interval["next_day_end"] = time_range.next_day_end
+    return interval
 
 
 def _add_group(day_hours: list[_Hours], group: Group, *, uses_24_hour_clock: bool) -> list[_Hours]:

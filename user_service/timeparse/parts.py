@@ -70,12 +70,12 @@ class Part(NamedTuple):
 Entry = list[Part]  # consecutive days, and the times that follow them, if any
 
 
-def parse_entries(text: str) -> list[Entry]:
+def parse_entries(text: str, *, allows_nights: bool = False) -> list[Entry]:
     """Split a week into its entries. One without times ends with a colon or a dash, as in "Tue: -", and is off."""
     _validate_line_numbers(text)
     entries: list[Entry] = []
     previous = None
-    for part in parse_parts(text):
+    for part in parse_parts(text, allows_nights=allows_nights):
         if part.days and _TO_AFTER_DAYS.match(part.text):  # Danish and Norwegian abbreviate Thursday to "To"
             raise ValueError(f"{part.text!r} has no day after 'to'. For Thursday, write Thu.")
         if previous and _may_be_wrapped(previous, part, is_first=len(entries) == 1):
@@ -112,14 +112,14 @@ def _validate_line_numbers(text: str) -> None:
             raise ValueError(f"A line applies to every week, so remove the {number}. For dates, use overrides.")
 
 
-def parse_parts(text: str) -> Iterator[Part]:
+def parse_parts(text: str, *, allows_nights: bool = False) -> Iterator[Part]:
     for separator, part in _split(text):
         match = _PART.fullmatch(_DASH.sub("-", _EVERY_DAY.sub("daily", part)))
         if match is None:
             raise build_syntax_error(part)
         first_day, last_day, label_mark, off_word, *times = match.groups()
         days = _expand_days(first_day, last_day) if first_day else []
-        time_range = parse_range(part, times) if any(times) else None
+        time_range = parse_range(part, times, allows_nights=allows_nights) if any(times) else None
         yield Part(part, separator, days, time_range, is_label=bool(label_mark), is_off=bool(off_word))
 
 

@@ -19,6 +19,8 @@ _EARLIEST_CLEAR_START = "08:00"
 _LATEST_UNCLEAR_END = "10:00"
 _LATE_EVENING = "21:00"
 _NOON = "12:00"
+# Taking am for pm, as in 6pm-9am or 09:00-05:00, always gives a longer night.
+_MAX_NIGHT_MINUTES = 12 * 60
 
 
 class AmbiguousRangeError(ValueError):
@@ -35,6 +37,7 @@ class Range(NamedTuple):
         is_explicit: Whether it has am or pm, a leading zero, or an hour above 12.
         has_24_hour_time: Whether the end was typed as 13:00 or later, or as midnight on a 24-hour clock.
         needs_12_hour_clock: Whether only one time has am or pm, or the range is not valid as written.
+        next_day_end: Only for a night, whose `end` is midnight: when it ends on the next day, as HH:MM.
     """
 
     text: str
@@ -43,6 +46,7 @@ class Range(NamedTuple):
     is_explicit: bool
     has_24_hour_time: bool
     needs_12_hour_clock: bool
+    next_day_end: str = ""
 
     @property
     def could_be_afternoon(self) -> bool:
@@ -95,12 +99,14 @@ def normalize_time(text: str) -> str:
     return time.format() if time.is_valid else text
 
 
-def parse_range(text: str, groups: Sequence[str]) -> Range:
+def parse_range(text: str, groups: Sequence[str], *, allows_nights: bool = False) -> Range:
     """Read a range. `groups` are those of `TIME_PATTERN` for the start and the end, and messages quote `text`."""
     start, end = _Time(*groups[:3]), _Time(*groups[3:])
     if not start.is_valid or not end.is_valid:
         raise build_syntax_error(text)
     span = _find_span(start, end)
+    if span is None and allows_nights and (night := _find_night(text, start, end)):
+        return night
     has_one_meridiem = bool(start.meridiem) != bool(end.meridiem)
     if span is None and has_one_meridiem:
         raise AmbiguousRangeError(f"{text!r} has am or pm on only one time. Add it to both, as in 9am-5pm.")
@@ -145,6 +151,22 @@ def _find_span(start: _Time, end: _Time) -> _Span | None:
         for start_meridiem, end_meridiem in product(start_meridiems, end.meridiem or "ap")
     )
     return min(filter(None, spans), key=lambda span: _to_minutes(span.end) - _to_minutes(span.start), default=None)
+
+
+def _find_night(text: str, start: _Time, end: _Time) -> Range | None:
+    """Return a range that crosses midnight as it is written, or None if it is so long that it may be a slip."""
+    minutes = _to_minutes(MIDNIGHT) - _to_minutes(start.format()) + _to_minutes(end.format())
+    if start.format() >= MIDNIGHT or minutes > _MAX_NIGHT_MINUTES:
+        return None
+    return Range(
+        text,
+        start.format(),
+        MIDNIGHT,
+        is_explicit=True,
+        has_24_hour_time=not start.meridiem,
+        needs_12_hour_clock=False,
+        next_day_end=end.format(),
+    )
 
 
 def _build_span(start: _Time, end: _Time) -> _Span | None:

@@ -21,18 +21,19 @@ def parse_hours(text: str) -> Hours:
     if len(text) > MAX_TEXT_LENGTH:
         raise ValueError(f"A week may have at most {MAX_TEXT_LENGTH} characters.")
     intervals, days_off = parse_partial_week(text)
-    shifts = [_build_shift(interval["day"], interval["start"], interval["end"]) for interval in intervals]
+    shifts = [_build_shift(**interval) for interval in intervals]
     return (*shifts, *(_DAYS_OFF[week.DAYS.index(day)] for day in days_off))
 
 
 @cache  # all users share these objects, and there are only about 30,000
-def _build_shift(day: str, start: str, end: str) -> Shift:
+def _build_shift(day: str, start: str, end: str, next_day_end: str = "") -> Shift:
+    morning_end = _build_shift(day, "00:00", next_day_end).end if next_day_end else 0
     try:
         interval = IntervalSerializer.parse({"day": day, "start": start, "end": end})
     except ValidationError:
         message = f"Each time in {start}-{end} must be a quarter of an hour up to 24:00, such as 08:30."
         raise ValueError(message) from None
-    return Shift(week.DAYS.index(day), interval["start"], interval["end"])
+    return Shift(week.DAYS.index(day), interval["start"], interval["end"], next_day_end=morning_end)
 
 
 def add_hours(earlier: Hours, later: Hours) -> Hours:
@@ -46,7 +47,8 @@ def add_hours(earlier: Hours, later: Hours) -> Hours:
 @lru_cache(maxsize=4096)
 def to_bitmask(hours: Hours) -> int | None:
     """Return the week, or None if the hours are only some days off."""
-    intervals = [week.DayInterval(day, start, end) for day, start, end, is_off in hours if not is_off]
+    intervals = [week.DayInterval(day, start, end) for day, start, end, is_off, _ in hours if not is_off]
+    intervals += [week.DayInterval((day + 1) % len(week.DAYS), 0, end) for day, *_, end in hours if end]
     return week.from_intervals(intervals) if intervals or len(hours) == len(week.DAYS) else None
 
 

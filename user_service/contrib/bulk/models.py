@@ -20,6 +20,7 @@ class Shift(NamedTuple):
     start: int
     end: int
     is_off: bool = False
+    next_day_end: int = 0  # of a night, which does not contradict a day off after it
 
     def contradicts(self, other: "Shift") -> bool:
         return self != other and self.day == other.day and self.start < other.end and other.start < self.end

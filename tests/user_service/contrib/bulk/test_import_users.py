@@ -132,7 +132,7 @@ def test_bad_csv_rows_are_reported_and_the_others_are_imported(import_lines: Imp
         "email,name,intervals",
         "bob@example.org,Bob,monday 9:10-12",
         "bob@example.org,Bob,someday",
-        "bob@example.org,Bob,sunday 22:00-02:00",
+        "bob@example.org,Bob,sunday 09:00-05:00",
         ",Bob",
         "cyd@example.org,Cyd,sunday 22:00-24:00",
         'bob@example.org,"Bob,',
@@ -144,7 +144,7 @@ def test_bad_csv_rows_are_reported_and_the_others_are_imported(import_lines: Imp
     assert lines[1] == (
         "line 3: intervals: 'someday' is no day. Use a format such as: Mon-Fri 9:00-17:00; Sat 10:00-12:00"
     )
-    assert lines[2].startswith("line 4: intervals: 'sunday 22:00-02:00' ends before it starts.")
+    assert lines[2].startswith("line 4: intervals: 'sunday 09:00-05:00' ends before it starts.")
     assert lines[3] == "line 5: email: This field is required."
     assert lines[4].startswith("line 7: This row has unbalanced quotes")
     assert result.err.endswith("CommandError: Bad lines: 5.\n")
