@@ -112,6 +112,7 @@ class ColumnChoices:
     fill_down: bool = False
     sheet: str = ""
     is_24_hour: bool = False
+    replacements: dict[str, str] = field(default_factory=dict)
 
 
 @dataclass(frozen=True, slots=True)

@@ -32,6 +32,6 @@ def test_night_is_read(client, table, expected):
     ],
 )
 def test_possible_slip_is_no_night(client, hours):
-    import_table(f"Hours / Mon {hours}", code=1)
+    import_table(f"Intervals / Mon {hours}", code=1)
 
     assert get_week(client) is None

@@ -6,6 +6,8 @@ from collections.abc import Sequence
 from user_service.contrib.bulk.models import ColumnChoices
 from user_service.contrib.bulk.readers.columns import Column, Name, find_by_header
 from user_service.contrib.bulk.readers.hour_values import has_range, is_clock_time
+from user_service.contrib.bulk.readers.timezones import parse_timezone
+from user_service.contrib.bulk.readers.values import can_parse
 from user_service.contrib.bulk.readers.week_columns import WeekFinder
 from user_service.contrib.bulk.readers.week_layouts import WeekLayout
 
@@ -20,6 +22,7 @@ LOST_DAY = (
     "The hours in column {number}, {header!r}, would be lost. Give it a header such as Tuesday or Mon end. "
     "To leave it out, pass --availability-column for each other column of hours, or --availability-column none."
 )
+_REPLACE = "To say what these cells mean, pass HOURS such as '8-12, 14-18' or off, or a ZONE such as Europe/Berlin:"
 _CUT_WEEK = " If a week is cut at a separator, put quotes around it."
 _MAX_SAMPLE_LENGTH = 40
 _MAX_CANDIDATES = 10  # for each option
@@ -75,6 +78,19 @@ def format_options(
         if choices.sheet and not choices.is_24_hour and any(map(layouts[0].needs_24_hour_clock, columns[0].sample)):
             lines.append(CLOCK)
     return lines
+
+
+def format_replacements(
+    week: WeekLayout | None, zone: Column | None, own: list[Column], choices: ColumnChoices
+) -> list[str]:
+    """Return an option for each cell in the sample that cannot be read, except in rows such as those of totals."""
+    kinds = {cell: "ZONE" for cell in zone.values if not can_parse(parse_timezone, cell)} if zone else {}
+    for row in week.columns[0].sample if week else ():
+        if week and (any(row[column.index] for column in own) or week.may_be_shift(row)):
+            kinds |= dict.fromkeys(week.find_unclear_cells(row), "HOURS")
+    cells = [cell for cell in kinds if cell not in choices.replacements and cell.replace("\n", "").isprintable()]
+    lines = [f"  --replace {shlex.quote(cell)} {kinds[cell]}" for cell in cells[:_MAX_CANDIDATES]]
+    return [_REPLACE, *lines] if lines else []
 
 
 def has_open_shifts(week: WeekLayout, own: list[Column]) -> bool:

@@ -38,6 +38,16 @@ def read_tables(rows: Iterator[CSVRow], choices: ColumnChoices) -> Iterator[Impo
     return chain(_read_table(table, layout), later_rows)
 
 
+def preview_advice(option: str, rows: Iterator[CSVRow], choices: ColumnChoices) -> str:
+    """Return the lines that name what else an import needs once `option` gives it these rows, or ""."""
+    try:
+        columns = next(read_tables(rows, choices)).columns
+        advice = columns.advice if columns else ""
+    except FileFormatError as exc:
+        advice = str(exc)
+    return advice and f"\nWith {option}:\n{advice}"
+
+
 def _may_be_summary(table: Table, choices: ColumnChoices) -> bool:
     """Meeting reports start with a table of one row about the meeting and its host."""
     with suppress(FileFormatError):
@@ -68,8 +78,11 @@ def _read_table(table: Table, layout: Layout) -> Iterator[ImportRow]:
     own = [column.index for column in layout.person.emails + layout.person.name.columns]
     above: list[str] = []
     with_hours: set[str] = set()
+    replaceable = layout.used.get("availability", []) + layout.used.get("timezone", [])
     for csv_row in chain(table.first_rows, table.further_rows):
         cells = csv_row.cells + [""] * (len(layout.columns) - len(csv_row.cells))
+        for column in replaceable if layout.choices.replacements else ():
+            cells[column.index] = layout.choices.replacements.get(cells[column.index], cells[column.index])
         is_nobody = bool(csv_row.cells) and not is_address_book and not any(cells[index] for index in own)
         is_shift = is_nobody and layout.week is not None and layout.week.may_be_shift(cells)
         if not is_shift and (is_nobody or (csv_row.follows_empty_row and csv_row.may_be_heading)):

@@ -2,7 +2,6 @@
 
 import io
 import json
-import re
 from collections.abc import Iterator
 
 from common.api.limits import MAX_BODY_BYTES
@@ -15,7 +14,6 @@ ENCODING_REMEDY = (
     "windows-1257 (Baltic), cp932 (Japanese), cp949 (Korean), gbk or cp950 (Simplified or Traditional Chinese)."
 )
 NOT_UTF_8_MESSAGE = "This is not UTF-8. Save the file as UTF-8, or pass its code page with --encoding."
-_UNDECODED_BYTE = re.compile("[\udc80-\udcff]")
 
 
 def decode_file(file: io.BufferedReader, encoding: str | None = None) -> io.TextIOWrapper:
@@ -33,14 +31,6 @@ def decode_file(file: io.BufferedReader, encoding: str | None = None) -> io.Text
         return io.TextIOWrapper(file, name, errors, newline="")
     except LookupError:
         raise FileFormatError(f"Unknown encoding: {encoding}. {ENCODING_REMEDY}") from None
-
-
-def require_utf_8(lines: Iterator[str], first_line_number: int) -> Iterator[str]:
-    """Raise FileFormatError at invalid bytes. The file then has another encoding, in the other lines too."""
-    for line_number, line in enumerate(lines, first_line_number):
-        if not line.isascii() and _UNDECODED_BYTE.search(line):
-            raise FileFormatError(f"Line {line_number} is not UTF-8. {ENCODING_REMEDY}")
-        yield line
 
 
 def read_line(file: io.TextIOWrapper) -> str:

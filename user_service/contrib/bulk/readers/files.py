@@ -2,16 +2,20 @@
 
 import io
 import re
+from collections import deque
+from collections.abc import Iterator
+from itertools import chain, islice
 
 from user_service.contrib.bulk.exceptions import FileFormatError
 from user_service.contrib.bulk.models import ColumnChoices, ImportFile
-from user_service.contrib.bulk.readers.csv import read_tables
-from user_service.contrib.bulk.readers.encoding import iter_lines, read_line, require_utf_8
+from user_service.contrib.bulk.readers.csv import preview_advice, read_tables
+from user_service.contrib.bulk.readers.encoding import ENCODING_REMEDY, iter_lines, read_line
 from user_service.contrib.bulk.readers.json import read_json
-from user_service.contrib.bulk.readers.table import split_rows
+from user_service.contrib.bulk.readers.table import HEAD_ROWS, split_rows
 from user_service.contrib.bulk.readers.vcard import read_vcards
 
 _BOM = "\ufeff"
+_UNDECODED_BYTE = re.compile("[\udc80-\udcff]")
 _JSON_START = re.compile(r'\{|\[\s*(?:[{\["]|\]?$)')  # but not a title such as "[Draft] Staff"
 _CALENDAR_OR_HTML_PREFIXES = ("BEGIN:", "<!", "<?", "<HTML", "<TABLE")
 
@@ -39,5 +43,21 @@ def read_file(file: io.TextIOWrapper, choices: ColumnChoices | None = None) -> I
         raise FileFormatError("This is a calendar or a web page. Export the users as CSV.")
     if is_json:
         return read_json(file, line, line_number)
-    lines = require_utf_8(iter_lines(file, line), line_number)
-    return ImportFile(read_tables(split_rows(lines, line_number), choices or ColumnChoices()))
+    choices = choices or ColumnChoices()
+    lines = _require_utf_8(iter_lines(file, line), line_number, choices)
+    try:
+        return ImportFile(read_tables(split_rows(lines, line_number), choices))
+    except FileFormatError:
+        deque(lines, maxlen=0)  # a later line may need --encoding too
+        raise
+
+
+def _require_utf_8(lines: Iterator[str], first_line_number: int, choices: ColumnChoices) -> Iterator[str]:
+    """Raise FileFormatError at invalid bytes. The file then has another encoding, in the other lines too."""
+    head = list(islice(lines, HEAD_ROWS))
+    for line_number, line in enumerate(chain(head, lines), first_line_number):
+        if not line.isascii() and _UNDECODED_BYTE.search(line):
+            decoded = (each.encode(errors="surrogateescape").decode("windows-1252", "replace") for each in head)
+            advice = preview_advice("--encoding windows-1252", split_rows(decoded, first_line_number), choices)
+            raise FileFormatError(f"Line {line_number} is not UTF-8. {ENCODING_REMEDY}{advice}")
+        yield line

@@ -2,6 +2,7 @@
 
 import re
 from collections.abc import Sequence
+from difflib import get_close_matches
 from functools import lru_cache
 from itertools import product, takewhile
 
@@ -85,6 +86,12 @@ def find_weekdays(text: str) -> str:
         return parse_weekdays(text)
     except ValueError:
         return ""
+
+
+def resembles_day(word: str) -> bool:
+    """Return whether a word in lower case may be a misspelled weekday, such as "satuday" or "thrus"."""
+    names = [name[: len(word) + 1] for name in (*DAYS, *_ENGLISH_DAYS) if name[0] == word[:1]]
+    return len(word) > len("mon") and bool(get_close_matches(word, names, cutoff=0.7))
 
 
 def split_headers(headers: Sequence[str]) -> list[tuple[str, str]]:

@@ -85,22 +85,26 @@ def _build_layout(columns: list[Column], person: Person, title: str, choices: Co
     week = finder.choose(chosen) if chosen else next(iter(finder.listed), None)
     layout = Layout(columns, person, fields, week, choices, week_columns.has_responses(columns, week))
     options = advice.format_options(columns, own, finder, zones, choices)
+    offered_week, offered_zone = week or next(iter(finder.layouts), None), timezone or next(iter(zones), None)
+    replacements = advice.format_replacements(offered_week, offered_zone, own, choices)
     if not week:
         # A column that is empty in the sample may have hours further down.
         if not options and (empty := [each for each in others if week_columns.is_free_time(each) and not each.values]):
             return layout._replace(week=WeekLayout({"": [(empty[0],)]}))
-        return layout._replace(advice=advice.format_no_hours(others, finder, options) if "week" not in fields else "")
+        no_hours = advice.format_no_hours(others, finder, options + replacements)
+        return layout._replace(advice="" if "week" in fields else no_hours)
     if (lost := finder.find_lost_day(week)) and not (lost.words and chosen[1:] and set(chosen) == set(week.columns)):
         raise FileFormatError(advice.LOST_DAY.format(number=lost.index + 1, header=lost.header.text))
 
     others = [column for column in others if column not in week.columns and (column.words or column.values)]
     # The same days under the same headers may be those of two alternating weeks.
     others += [each for each in week.columns if len(each.words) > 1 and find_by_header(columns, each.words)[0] != each]
+    options += replacements
     message = "\n".join(advice.format_doubts(week, others, title) + options) if (others or title) and not chosen else ""
     is_free_time = week.is_one_cell and week_columns.is_free_time(week.columns[0]) and len(finder.layouts) == 1
     if zones or (message and (not is_free_time or advice.has_open_shifts(week, own))):
         raise FileFormatError(message or "\n".join(options))
-    return layout._replace(repeat_error="" if layout.has_responses else message)
+    return layout._replace(advice="\n".join(replacements), repeat_error="" if layout.has_responses else message)
 
 
 def _select_person(columns: list[Column], emails: list[Column], names: list[Name], choices: ColumnChoices) -> Person:

@@ -3,7 +3,7 @@
 import re
 import unicodedata
 from collections import Counter
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 
 from common.api.emails import INVISIBLE_CHARACTERS
 
@@ -40,6 +40,13 @@ def is_usual(matches: Iterable[object]) -> bool:
     """Return whether more than half of the values are true."""
     results = list(map(bool, matches))
     return sum(results) > len(results) / 2
+
+
+def can_parse(parse: Callable[[str], object], text: str) -> bool:
+    try:
+        return bool(parse(text))
+    except ValueError:
+        return False
 
 
 def resembles(name: str, address: str) -> bool:

@@ -59,11 +59,13 @@ class WeekFinder:
     def find_lost_day(self, layout: WeekLayout) -> Column | None:
         """Return a column of hours that the layout omits, although it seems to be a misspelled day or a part of one."""
         indexes = [column.index for column in layout.columns if self._days.get(column) or layout.day_columns]
-        for column in self._columns if indexes else ():
+        omitted = [column for column in self._columns if column not in layout.columns and not self._days[column]]
+        for column in omitted if indexes else ():
             reach = 1 if len(column.words) <= len("Mon") else 0  # such as Di after Mo
             is_among = min(indexes) - reach <= column.index <= max(indexes) + reach
-            is_lost = is_among and column not in layout.columns and not self._days[column]
-            if is_lost and not (column.words and layout.day_columns) and any(map(values.has_range, column.values)):
+            is_misspelled = not layout.day_columns and values.resembles_day(column.words.partition(" ")[0])
+            is_lost = is_misspelled or (is_among and not (column.words and layout.day_columns))
+            if is_lost and any(values.has_range(c) or (is_misspelled and values.is_time(c)) for c in column.values):
                 return column
         return None
 

@@ -9,6 +9,7 @@ from itertools import chain
 from user_service.contrib.bulk.hours import parse_hours
 from user_service.contrib.bulk.readers import hour_values as values
 from user_service.contrib.bulk.readers.columns import Column
+from user_service.contrib.bulk.readers.values import can_parse
 
 # The columns with the times of a day: one with ranges, or a start and an end.
 Times = tuple[Column, ...]
@@ -52,6 +53,15 @@ class WeekLayout:
             return bool(parse_hours(self.build_text(cells)))
         except ValueError:
             return False
+
+    def find_unclear_cells(self, cells: list[str]) -> list[str]:
+        """Return the cells of an invalid row that cannot be read on their own. A start or an end is not judged."""
+        texts = [cells[column.index] for column in self.columns if column not in self.day_columns]
+        return [] if self.is_valid(cells) else [text for text in texts if text and not self._is_clear(text)]
+
+    def _is_clear(self, cell: str) -> bool:
+        week = cell if self.is_one_cell else f"Mon {_RANGE_SEPARATOR.sub(', ', cell)}"
+        return values.is_time(cell) or values.is_day_off(cell) or can_parse(parse_hours, week)
 
     def needs_24_hour_clock(self, cells: list[str]) -> bool:
         """Return whether a row is valid only if a time such as 6:00 means 06:00."""

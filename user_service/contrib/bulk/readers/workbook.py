@@ -14,7 +14,7 @@ from xml.etree.ElementTree import ParseError
 
 from user_service.contrib.bulk.exceptions import FileFormatError
 from user_service.contrib.bulk.models import ColumnChoices, ImportFile
-from user_service.contrib.bulk.readers.csv import read_tables
+from user_service.contrib.bulk.readers.csv import preview_advice, read_tables
 from user_service.contrib.bulk.readers.hour_values import find_weekdays, has_range, is_day_off, is_time
 from user_service.contrib.bulk.readers.sheet_scan import MAX_MIB, SheetScan, scan_sheets
 from user_service.contrib.bulk.readers.table import HEAD_ROWS, CSVRow, build_row, rate_as_list
@@ -44,7 +44,7 @@ def read_workbook(file: io.BufferedReader, choices: ColumnChoices) -> ImportFile
         if errors := [scan.error for scan in scans if scan.error and (scan.may_have_emails or len(scans) == 1)]:
             raise FileFormatError(errors[0])
         with CalamineWorkbook.from_filelike(io.BytesIO(content)) as workbook:
-            scan = _select_sheet(workbook, [scan for scan in scans if scan.may_have_emails])
+            scan = _select_sheet(workbook, [scan for scan in scans if scan.may_have_emails], choices)
             sheet = workbook.get_sheet_by_name(scan.name, load_merged_cells=True)
     except (CalamineError, *_DAMAGE) as exc:
         raise exc if isinstance(exc, FileFormatError) else FileFormatError(_UNREADABLE) from None
@@ -55,17 +55,20 @@ def read_workbook(file: io.BufferedReader, choices: ColumnChoices) -> ImportFile
     return ImportFile(read_tables(rows, replace(choices, sheet=scan.name)), notices=notices)
 
 
-def _select_sheet(workbook: Any, scans: list[SheetScan]) -> SheetScan:
-    def rate(scan: SheetScan) -> int:  # only one sheet is in memory at a time
-        rows = _iter_rows(workbook.get_sheet_by_name(scan.name, load_merged_cells=True), scan)
-        return rate_as_list(list(islice(rows, HEAD_ROWS)))
+def _select_sheet(workbook: Any, scans: list[SheetScan], choices: ColumnChoices) -> SheetScan:
+    def read_head(scan: SheetScan) -> Iterator[CSVRow]:  # only one sheet is in memory at a time
+        sheet = workbook.get_sheet_by_name(scan.name, load_merged_cells=True)
+        return islice(_iter_rows(sheet, scan, choices.is_24_hour), HEAD_ROWS)
 
-    ratings = {scan: len(scans) == 1 or rate(scan) for scan in scans}
-    best = [scan.name for scan, rating in ratings.items() if rating and rating == max(ratings.values())]
+    ratings = {scan: len(scans) == 1 or rate_as_list(list(read_head(scan))) for scan in scans}
+    best = {scan.name: scan for scan, rating in ratings.items() if rating and rating == max(ratings.values())}
     if not best:
         raise FileFormatError("No sheet has a list of people. It needs a header, and columns for the name and email.")
     if len(best) > 1:
-        raise FileFormatError(f"Several sheets have a list of people. Choose one: {_format_options(best)}")
+        message = f"Several sheets have a list of people. Choose one: {_format_options(list(best))}"
+        for name, scan in best.items():
+            message += preview_advice(_format_options([name]), read_head(scan), replace(choices, sheet=name))
+        raise FileFormatError(message)
     return max(scans, key=ratings.__getitem__)
 
 
@@ -73,7 +76,7 @@ def _format_options(names: list[str]) -> str:
     return ", ".join(f"--sheet {shlex.quote(name)}" for name in names if name.isprintable())
 
 
-def _iter_rows(sheet: Any, scan: SheetScan, is_24_hour: bool = False) -> Iterator[CSVRow]:
+def _iter_rows(sheet: Any, scan: SheetScan, is_24_hour: bool) -> Iterator[CSVRow]:
     """Yield the non-empty rows. A merged value fills its rows. Days and hours also fill its columns, unlike a name."""
     waiting = sorted(sheet.merged_cell_ranges, reverse=True)
     merged: list[tuple[int, int, str]] = []  # the last row, the column and the text of cells that are filled

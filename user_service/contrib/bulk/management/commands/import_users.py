@@ -76,6 +76,8 @@ class Command(ServiceCommand):
         add_columns("--name-column", help="Likewise for the name. Repeat it for the parts of a name, in their order.")
         add_column("--timezone-column", help="Likewise for the time zone, or none.")
         add_columns("--availability-column", help="Likewise for free time, or none. Repeat it for days, start and end.")
+        add_pairs = partial(parser.add_argument, action="append", default=[], nargs=2, metavar=("CELL", "MEANING"))
+        add_pairs("--replace", help="Say what a whole cell of hours or of a time zone means. It can be repeated.")
         parser.add_argument("--fill-down", action="store_true", help="Give hours without a person to the one above.")
         parser.add_argument("--24-hour", action="store_true", help="Read a workbook's time cell of 1:00 as 01:00.")
 
@@ -244,6 +246,7 @@ def _read(file: BufferedReader, options: dict[str, Any]) -> Iterator[ImportFile]
         fill_down=options["fill_down"],
         sheet=options["sheet"],
         is_24_hour=options["24_hour"],
+        replacements=dict(options["replace"]),
     )
     if is_workbook(file):
         yield read_workbook(file, choices)

@@ -1,0 +1,89 @@
+"""One message names all options that a table needs, also those for its sheet, its encoding and its unclear cells."""
+
+import re
+import shlex
+
+import pytest
+
+from tests.support.commands import call
+from tests.support.imports import IDA, build_workbook, get_offered_options, get_week, import_lines, import_table
+
+MEANINGS = {"8-12 / 2-6": "8-12, 14-18", "1-6": "13-18", "frei": "off", "Frei": "off", "PST": "America/Los_Angeles"}
+
+
+def get_replacements(message):
+    cells = [shlex.split(line)[1] for line in re.findall(r"^  --replace .*", message, re.MULTILINE)]
+    return [word for cell in cells for word in ("--replace", cell, MEANINGS[cell])]
+
+
+def test_message_that_asks_for_a_sheet_names_the_options_of_each(client, tmp_path):
+    staff = [["Name", "Email", "Working days", "Hours"], ["Ida Holm", IDA, "Mon", "1-6"]]
+    leavers = [["Name", "Email", "Team", "Tue"], ["Bo Berg", "bo@example.org", "Sales", "9-12"]]
+    file = tmp_path / "staff.xlsx"
+    file.write_bytes(build_workbook({"Staff": staff, "Leavers": leavers}))
+
+    _, for_staff, for_leavers = call("import_users", str(file)).err.split("\nWith --sheet ")
+    options = ["--sheet", "Staff", *get_offered_options(for_staff), *get_replacements(for_staff)]
+
+    assert get_offered_options(for_leavers) == ["--availability-column", "Tue"]
+    assert call("import_users", str(file), *options).code == 0
+    assert get_week(client) == "mon 13:00-18:00"
+
+
+@pytest.mark.parametrize("rows_above", [0, 200])
+def test_message_that_asks_for_an_encoding_names_the_columns(client, tmp_path, rows_above):
+    others = [f"Bo;bo{number}@example.org;Lager;8-12;frei" for number in range(rows_above)]
+    file = tmp_path / "staff.csv"
+    file.write_bytes("\n".join(["Name;E-Mail;Ort;Montag;Dienstag", *others, f"Jörg;{IDA};;8-12;frei"]).encode("cp1252"))
+
+    err = call("import_users", str(file)).err
+    options = ["--encoding", "windows-1252", *get_offered_options(err), *get_replacements(err)]
+
+    assert "With --encoding windows-1252:" in err
+    assert call("import_users", str(file), *options).code == 0
+    assert get_week(client) == "mon 08:00-12:00"
+
+
+@pytest.mark.parametrize(
+    ("headers", "code"),
+    [
+        ("Name,Email,TZ,Mon,Tue,Wed,Thu", 1),
+        ("Name,Email,TZ,Mon,Tue,Wed,Thu,Notes", 1),
+        ("Name,Email,Which time zone?,Mon shift,Tue shift,Wed shift,Thu shift", 0),
+    ],
+)
+def test_first_message_names_every_unclear_cell(client, headers, code):
+    lines = headers, "IDA,PST,8-12 / 2-6,frei,1-6,9-1", ",,,,,,Total"
+
+    err = import_lines(*lines, code=code)
+    assert not get_week(client)
+    err = import_lines(*lines, options=[*get_offered_options(err), *get_replacements(err)])
+
+    assert ("America/Los_Angeles" in err, "--replace" in err) == (True, False)
+    assert get_week(client) == "mon 08:00-12:00; mon 14:00-18:00; wed 13:00-18:00; thu 09:00-13:00"
+
+
+def test_replacement_changes_only_whole_cells_of_hours(client):
+    lines = "First name,Last name,Email,Mon,Tue,Wed", f"Ida,Frei,{IDA},Frei,11-6,1-6"
+
+    import_lines(*lines, options=["--replace", "Frei", "off", "--replace", "1-6", "13-18"])
+
+    assert client.get(f"/users/{IDA}").json()["name"] == "Ida Frei"
+    assert get_week(client) == "tue 11:00-18:00; wed 13:00-18:00"
+
+
+@pytest.mark.parametrize(
+    "table",
+    [
+        "Thursday,Friday,Satuday / 9-12,9-12,9-12",
+        "Mondy,Tuesday,Wednesday / 9-12,9-12,9-12",
+        "Tue,Wed,Thrus / 9-12,9-12,9-12",
+        "Friday start,Friday end,Satuday start,Satuday end / 9:00,12:00,9:00,12:00",
+    ],
+)
+def test_misspelled_day_at_the_edge_is_not_left_out(client, table):
+    err = import_table(table, code=1)
+
+    assert ("would be lost" in err, get_offered_options(err)) == (True, [])
+    assert "would be lost" in import_table(table, options=["--availability-column", "4"], code=1)
+    assert get_week(client) is None
