@@ -52,11 +52,6 @@ def to_bitmask(hours: Hours) -> int | None:
     return week.from_intervals(intervals) if intervals or len(hours) == len(week.DAYS) else None
 
 
-@lru_cache(maxsize=4096)
-def from_bitmask(bitmask: int) -> Hours:
-    return tuple(Shift(*interval) for interval in week.to_intervals(bitmask)) or _DAYS_OFF
-
-
 def format_bitmask(bitmask: int) -> str:
     """Return a week on one line, such as `Mon-Fri 09:00-17:00; Sat 10:00-12:00`."""
     return format_week(serialize_week(bitmask)["intervals"]).replace("\n", "; ") or "never available"

@@ -3,7 +3,7 @@
 import re
 from collections.abc import Iterator
 from dataclasses import dataclass
-from itertools import chain, islice
+from itertools import islice
 from typing import Any
 
 from rest_framework.exceptions import ParseError
@@ -20,19 +20,14 @@ _WORD = re.compile(r"\w+")
 
 @dataclass(slots=True)
 class _Person:
-    """What the rows with one email say. This is compact, because a file can have a million people.
+    """What the rows with one email say. This is compact, because a file can have a million people."""
 
-    Attributes:
-        line: That of the first row.
-        other_fields: Alternating names and values.
-    """
-
-    line: int
+    line: int  # of the first row
     name: str = ""
     timezone: str = ""
     hours: Hours = ()
     needs_timezone: bool = False
-    other_fields: tuple[Any, ...] = ()
+    other_fields: dict[str, Any] | None = None
 
     def is_other_person(self, name: str) -> bool:
         return bool(name and self.name) and name != self.name and _build_name_key(name) != _build_name_key(self.name)
@@ -50,20 +45,17 @@ class _Person:
         self.timezone = timezone or self.timezone
         self.needs_timezone |= row.needs_timezone
         if fields:
-            self.other_fields = tuple(chain.from_iterable((self._get_other_fields() | fields).items()))
+            self.other_fields = (self.other_fields or {}) | fields
 
     def build_row(self, email: str) -> ImportRow:
         fields = {"email": email, "name": self.name, "timezone": self.timezone}
-        values = {name: value for name, value in fields.items() if value} | self._get_other_fields()
+        values = {name: value for name, value in fields.items() if value} | (self.other_fields or {})
         warnings = []
         if (week := to_bitmask(self.hours)) is not None:
             values["week"] = week
         elif self.hours:
             warnings.append("The availability is not imported. It has only days off.")
         return ImportRow(self.line, values, warnings=warnings, needs_timezone=self.needs_timezone)
-
-    def _get_other_fields(self) -> dict[str, Any]:
-        return dict(zip(self.other_fields[::2], self.other_fields[1::2], strict=True))
 
 
 class People:

@@ -129,10 +129,7 @@ class ImportResult:
     """The result of an import, to which each batch of rows adds.
 
     Attributes:
-        counts: The number of users who are "created", "updated" or "unchanged", and of "bad" rows.
         changed_fields: For each field, the number of existing users in which it changed.
-        renames: The first of the existing users whose name changed.
-        week_changes: The first of the existing users whose week changed.
         left_in_utc: The number of users who get hours in UTC: new ones without --timezone, or known ones despite it.
         has_unknown_sharing_emails: Whether a sharing list has an email that had no user before its batch.
         removed_overrides: The number of stored overrides that were removed because a row's `overrides` omits them.

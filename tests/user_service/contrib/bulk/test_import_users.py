@@ -80,15 +80,15 @@ def test_csv_is_imported_and_unused_columns_are_named(import_lines: Import, clie
     result = import_lines(
         "name,email,intervals,timezone,week,shoe size",
         '"Baker, ""Bob""",bob@example.org, monday 09:00-10:00; Monday 10:00 - 12:00 ,Asia/Tokyo,,1',
-        f"Cyd,cyd@example.org,,UTC,{DIGITS}",
-        f"Dee,dee@example.org,,UTC,{HEX.upper()}",
-        "Eva,eva@example.org,,,",
+        "Cyd,cyd@example.org,Mon 9-12,UTC,",
+        "Dee,dee@example.org,Mon 9am-12pm,UTC,",
+        f"Eva,eva@example.org,,,{HEX}",
     )
 
     assert (result.code, result.out) == (0, "created 4, updated 0, unchanged 0, bad 0\n")
     assert result.err.splitlines() == [
-        "Columns used: email: email; name: name; timezone: timezone; week: week; availability: intervals.",
-        "Columns left out: shoe size.",
+        "Columns used: email: email; name: name; timezone: timezone; availability: intervals.",
+        "Columns left out: week, shoe size.",
         'Read from line 2: Baker, "Bob" <bob@example.org>, Asia/Tokyo, Mon 09:00-12:00',
         "Read from line 3: Cyd <cyd@example.org>, UTC, Mon 09:00-12:00",
         "Read from line 4: Dee <dee@example.org>, UTC, Mon 09:00-12:00",
@@ -208,7 +208,7 @@ def test_a_truncated_file_in_utf_16_is_an_error(tmp_path: Path) -> None:
     result = call("import_users", str(file))
 
     assert result.code == 1
-    assert result.err == "CommandError: The file is damaged: truncated data (utf-16-le). Save it again.\n"
+    assert result.err.startswith("CommandError: The file is not Unicode. ")
 
 
 def test_json_output_has_bad_lines_and_a_summary(import_lines: Import) -> None:
@@ -423,7 +423,7 @@ def test_first_renames_are_listed(import_lines, options, verb):
     result = import_lines(*lines, options=options)
 
     listed = [f"{verb} user{number}@example.org: Old {number} → New {number}" for number in range(20)]
-    assert result.err.splitlines()[-21:] == [*listed, "Further renames: 2."]
+    assert result.err.splitlines()[-21:] == ["Changes to known users: name (22).", *listed]
     assert len(summary["renames"]) == 20
     assert summary["renames"][0] == {"email": "user0@example.org", "old": "Old 0", "new": "New 0"}
 

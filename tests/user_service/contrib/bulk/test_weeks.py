@@ -252,6 +252,6 @@ def test_summary_names_the_first_users_whose_week_changes(options, verb):
     err = import_lines(build_file("Tue 9-12"), options=options)
 
     listed = [f"{verb} the week of user{n}@example.org: Mon 09:00-12:00 → Tue 09:00-12:00" for n in range(20)]
-    assert err.splitlines()[-21:] == [*listed, "Further changed weeks: 2."]
+    assert err.splitlines()[-21:] == ["Changes to known users: week (22).", *listed]
     first = {"email": "user0@example.org", "old": "Mon 09:00-12:00", "new": "Tue 09:00-12:00"}
     assert summary["week_changes"][0] == first

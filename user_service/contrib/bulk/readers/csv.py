@@ -12,7 +12,7 @@ from rest_framework.exceptions import ParseError, ValidationError
 
 from common.api.emails import is_valid_email, parse_email
 from user_service.contrib.bulk.exceptions import FileFormatError
-from user_service.contrib.bulk.hours import WEEK_EXAMPLE, from_bitmask, parse_hours
+from user_service.contrib.bulk.hours import WEEK_EXAMPLE, parse_hours
 from user_service.contrib.bulk.models import ColumnChoices, ColumnSelection, Hours, ImportRow
 from user_service.contrib.bulk.readers.advice import CLOCK, FILL_DOWN, NO_COLUMN
 from user_service.contrib.bulk.readers.columns import Column
@@ -98,8 +98,6 @@ def _read_table(table: Table, layout: Layout) -> Iterator[ImportRow]:
         emails = _extract_emails(layout, cells)
         row = validate_row(csv_row.line, serializer, partial(_parse_row, layout, table.header, csv_row, cells, emails))
         row.is_correction, row.needs_timezone = layout.has_responses, "timezone" in layout.fields
-        if "week" in row.values:
-            row.hours = from_bitmask(row.values.pop("week"))
         if row.errors and layout.week and any(cells[column.index] for column in layout.week.columns):
             row.incomplete_emails = _find_owners(emails, layout.person.name.build(cells), last_valid_values)
         if layout.repeat_error and row.hours:
@@ -170,8 +168,6 @@ def _parse_row(layout: Layout, header: CSVRow, row: CSVRow, cells: list[str], em
         except ValueError as exc:
             raise ValidationError({"timezone": [str(exc)]}) from None
     hours, warnings = _parse_hours(layout.week, cells, layout.choices) if layout.week else ((), [])
-    if hours and "week" in data:
-        raise ValidationError({"week": ["Provide either a week or intervals, not both."]}, code="one_of")
     return ParsedRow(data, emails[1:], warnings, hours)
 
 

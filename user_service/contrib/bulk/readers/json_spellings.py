@@ -1,4 +1,4 @@
-"""Respell the keys and time stamps of a JSON user as the API writes them."""
+"""Respell the keys, name and time stamps of a JSON user as the API writes them."""
 
 import re
 from contextlib import suppress
@@ -7,6 +7,8 @@ from email.utils import parsedate_to_datetime
 from typing import Any
 
 from rest_framework.exceptions import ParseError
+
+from user_service.contrib.bulk.readers.values import normalize_name
 
 _TIMESTAMPS = ("created_at", "updated_at")
 _KEYS_WITH_UNDERSCORE = {key.replace("_", ""): key for key in (*_TIMESTAMPS, "has_week")}
@@ -19,6 +21,8 @@ def respell_user(data: Any) -> Any:
     """Raise ParseError if two keys differ only in case. Other mistakes are left to the serializer."""
     user = _respell_keys(data)
     if isinstance(user, dict):
+        if isinstance(user.get("name"), str):
+            user["name"] = normalize_name(user["name"])
         for key in user.keys() & _TIMESTAMPS:
             with suppress(ValueError, OverflowError, OSError):
                 user[key] = _parse_timestamp(user[key]).isoformat()

@@ -1,9 +1,6 @@
 """Select the columns of a table to import: those that the user has chosen, or else those that are detected."""
 
-from contextlib import suppress
 from typing import NamedTuple
-
-from rest_framework.exceptions import ValidationError
 
 from user_service.contrib.bulk.exceptions import FileFormatError
 from user_service.contrib.bulk.models import ColumnChoices
@@ -14,10 +11,7 @@ from user_service.contrib.bulk.readers.people import Person, find_email_columns,
 from user_service.contrib.bulk.readers.table import Table
 from user_service.contrib.bulk.readers.timezones import find_timezone_columns
 from user_service.contrib.bulk.readers.week_layouts import WeekLayout
-from user_service.contrib.bulk.serializers import UserImportSerializer
 
-# Columns that `export_users` writes. Other products may use the same headers for other data.
-_EXPORT_FIELDS = ("week", "created_at", "updated_at")
 _KINDS_WITH_OWN_RULES = ("", "email", "login", "unused_name_part", *NAME_KINDS, "timezone", "availability")
 
 
@@ -67,7 +61,8 @@ def select_layout(table: Table, choices: ColumnChoices) -> Layout:
 
 def _build_layout(columns: list[Column], person: Person, title: str, choices: ColumnChoices) -> Layout:
     """Raise FileFormatError if hours would be stored in doubt. It names all options, so that one more run is enough."""
-    fields = _select_fields(columns)
+    plain = [column for column in reversed(columns) if column.header.role == Role.PLAIN]  # not about someone else
+    fields = {column.header.kind: column for column in plain if column.header.kind not in _KINDS_WITH_OWN_RULES}
     own = [*person.emails, *person.name.columns]
     others = [column for column in columns if column not in (*own, *fields.values())]
     # In a Google Groups export, the time zone belongs to the join time, not to the member.
@@ -77,7 +72,6 @@ def _build_layout(columns: list[Column], person: Person, title: str, choices: Co
     fields = ({"timezone": timezone} if timezone else {}) | fields
     others = [column for column in others if column is not timezone]
     if advice.NO_COLUMN in map(str.lower, choices.availability):
-        fields.pop("week", None)
         return Layout(columns, person, fields, None, choices, week_columns.has_responses(columns, None))
 
     finder = week_columns.WeekFinder(others)
@@ -91,8 +85,7 @@ def _build_layout(columns: list[Column], person: Person, title: str, choices: Co
         # A column that is empty in the sample may have hours further down.
         if not options and (empty := [each for each in others if week_columns.is_free_time(each) and not each.values]):
             return layout._replace(week=WeekLayout({"": [(empty[0],)]}))
-        no_hours = advice.format_no_hours(others, finder, options + replacements)
-        return layout._replace(advice="" if "week" in fields else no_hours)
+        return layout._replace(advice=advice.format_no_hours(others, finder, options + replacements))
     if (lost := finder.find_lost_day(week)) and not (lost.words and chosen[1:] and set(chosen) == set(week.columns)):
         raise FileFormatError(advice.LOST_DAY.format(number=lost.index + 1, header=lost.header.text))
 
@@ -133,16 +126,3 @@ def _get_column(columns: list[Column], choice: str) -> Column:
     if not matches:
         raise FileFormatError(f"There is no column {choice!r}. If the file has several sections, each one needs it.")
     return matches[0]
-
-
-def _select_fields(columns: list[Column]) -> dict[str, Column]:
-    """Return the columns of further fields of a user. A header with a qualifier may be about someone else."""
-    plain = [column for column in reversed(columns) if column.header.role == Role.PLAIN]
-    fields = {column.header.kind: column for column in plain if column.header.kind not in _KINDS_WITH_OWN_RULES}
-    for column in columns:
-        field = column.header.text.lower()
-        if field in _EXPORT_FIELDS and column.values:
-            with suppress(ValidationError):
-                UserImportSerializer.shared().fields[field].run_validation(column.values[0])
-                fields[field] = column
-    return fields

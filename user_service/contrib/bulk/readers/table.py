@@ -17,7 +17,6 @@ _HEADER_SEARCH_ROWS = 30
 HEAD_ROWS = _HEADER_SEARCH_ROWS + _SAMPLE_ROWS
 _DELIMITERS = ",;\t|"
 _DELIMITER_LINE = re.compile(r"sep=([,;|\t])\s*", re.IGNORECASE)  # an Excel convention
-_JSON_OBJECT = re.compile(r'[\s\[]*\{\s*("|$)')
 _NO_HEADER_MESSAGE = (
     "No column for the email was found. The first line must name the columns, with commas, semicolons or tabs "
     "between them, such as: email,name,timezone"
@@ -86,7 +85,7 @@ def _assign_headers(header: CSVRow, parts: list[list[str]], rows: Iterator[CSVRo
 
 
 def split_rows(lines: Iterator[str], first_line_number: int) -> Iterator[CSVRow]:
-    """Return the non-empty rows of a CSV file. Raise FileFormatError if it is JSON below a title."""
+    """Return the non-empty rows of a CSV file."""
     head = list(islice(lines, HEAD_ROWS))
     delimiters = _DELIMITERS
     if match := _DELIMITER_LINE.fullmatch(head[0]):
@@ -94,13 +93,7 @@ def split_rows(lines: Iterator[str], first_line_number: int) -> Iterator[CSVRow]
     # A space between the delimiter and a quoted cell is accepted, unless that would break a cell like ` "Bud" Smith`.
     dialects = [(delimiter, skips_space) for delimiter in delimiters for skips_space in (True, False)]
     dialect = max(dialects, key=lambda dialect: _rate_rows(list(_iter_rows(head, *dialect))))
-    rows = _iter_rows(chain(head, lines), *dialect, first_line_number)
-    first_rows = list(islice(rows, _HEADER_SEARCH_ROWS))
-    if any(_JSON_OBJECT.match(line) for line in head) and not any(row.has_email for row in first_rows):
-        raise FileFormatError(
-            f"This looks like JSON, but other text precedes it. Remove the lines above it: {head[0].strip()[:40]!r}"
-        )
-    return chain(first_rows, rows)
+    return _iter_rows(chain(head, lines), *dialect, first_line_number)
 
 
 def rate_as_list(rows: list[CSVRow]) -> int:

@@ -3,7 +3,6 @@
 import gc
 import os
 import signal
-import stat
 import sys
 from bisect import bisect
 from collections import Counter
@@ -11,7 +10,7 @@ from collections.abc import Iterable, Iterator
 from contextlib import contextmanager
 from dataclasses import asdict
 from functools import partial
-from io import BufferedReader
+from io import BufferedReader, RawIOBase
 from pathlib import Path
 from typing import Any, cast, get_args
 
@@ -44,16 +43,9 @@ KNOWN_IN_UTC = "Known users with hours who keep UTC, because --timezone is only 
 HELP = f"""\
 Import the users in FILE (- is standard input): an .xlsx workbook, CSV, vCard or JSON.
 
-A table needs a header with an email column and a name column. A time zone and hours are optional. The hours can be in
-one column ("{WEEK_EXAMPLE}"), in a column for each day, or in a row for each shift (Day, From, To).
-Only the headers that the manual lists are read. For others, and in doubt, the command names the options to pass.
-Standard error lists the columns used, the first users, and changed names and weeks. Check them with --dry-run.
-Exports from Google, Microsoft 365, Slack, Zoom, Moodle and phones work unchanged.
-
-JSON has one object per user, as POST /users accepts it or as export_users writes it.
-
+A table needs a header with an email column and a name column. A time zone and hours, such as
+"{WEEK_EXAMPLE}", are optional. In doubt, the command names the options to pass.
 Importing a file again is safe: only values that differ are changed, and values that the file omits are kept.
-An invalid row is reported with its line number and does not affect other users. The exit code is then 1.
 """
 
 
@@ -95,19 +87,17 @@ class Command(ServiceCommand):
         except ValueError as exc:
             raise CommandError(f"--timezone: {exc}") from None
         try:
-            with _open(options["file"]) as file, _read(file, options) as import_file, self.progress() as progress:
-                self._import_file(import_file, file, progress)
+            with _open(options["file"]) as file, self.progress() as bar, _read(file, options, bar) as import_file:
+                self._import_file(import_file, bar)
             if self.result.has_unknown_sharing_emails and not self.dry_run:
                 # A sharing list can name users that later rows have created. Store their ids in the list now. Otherwise
                 # it would also grant access to whoever gets one of these emails in the future.
                 edit_all_sharing_lists(bind_to_current_users, self.track_pages)
         except FileFormatError as exc:
             raise CommandError(str(exc)) from None
-        except UnicodeError as exc:
+        except UnicodeError:
             self._print_summary()
-            if isinstance(exc, UnicodeDecodeError) and not options["encoding"]:
-                raise CommandError(f"The file is damaged: {exc.reason} ({exc.encoding}). Save it again.") from None
-            raise CommandError(f"The file is not {options['encoding']}. {ENCODING_REMEDY}") from None
+            raise CommandError(f"The file is not {options['encoding'] or 'Unicode'}. {ENCODING_REMEDY}") from None
         except (APIException, KeyboardInterrupt):
             self._print_summary()  # of the rows that were imported until then
             raise
@@ -117,10 +107,10 @@ class Command(ServiceCommand):
         if not self.counts.total():
             self.warn("The file has no users.")
 
-    def _import_file(self, import_file: ImportFile, file: BufferedReader, progress: Progress) -> None:
+    def _import_file(self, import_file: ImportFile, progress: Progress) -> None:
         for notice in import_file.notices:
             self.warn(notice)
-        rows = _track_position(import_file.rows, file, progress)
+        rows = import_file.rows
         rows = self._filter_valid_rows(rows) if import_file.is_exact else self._combine_rows(rows, progress)
         now = timezone.now()
         state = models.DryRunState() if self.dry_run else None
@@ -213,13 +203,9 @@ class Command(ServiceCommand):
             self.warn(f"Changes to known users: {changes}.")
         for rename in self.result.renames:
             self.warn(f"{'Would rename' if self.dry_run else 'Renamed'} {rename.email}: {rename.old} → {rename.new}")
-        if unlisted := self.result.changed_fields["name"] - len(self.result.renames):
-            self.warn(f"Further renames: {unlisted}.")
         for change in self.result.week_changes:
             verb = "Would change" if self.dry_run else "Changed"
             self.warn(f"{verb} the week of {change.email}: {change.old} → {change.new}")
-        if unlisted := self.result.changed_fields["week"] - len(self.result.week_changes):
-            self.warn(f"Further changed weeks: {unlisted}.")
         if count := self.result.removed_overrides:
             removed = "Overrides that would be removed" if self.dry_run else "Overrides removed"
             self.warn(f"{removed}: {count}. A user's `overrides` in a file replace all stored ones.")
@@ -237,7 +223,7 @@ class Command(ServiceCommand):
 
 
 @contextmanager
-def _read(file: BufferedReader, options: dict[str, Any]) -> Iterator[ImportFile]:
+def _read(file: BufferedReader, options: dict[str, Any], progress: Progress) -> Iterator[ImportFile]:
     choices = ColumnChoices(
         email=options["email_column"],
         names=tuple(filter(None, options["name_column"])),
@@ -248,6 +234,8 @@ def _read(file: BufferedReader, options: dict[str, Any]) -> Iterator[ImportFile]
         is_24_hour=options["24_hour"],
         replacements=dict(options["replace"]),
     )
+    if size := file.seekable() and os.fstat(file.fileno()).st_size:  # unknown for a pipe
+        file = BufferedReader(cast("RawIOBase", progress.wrap_file(file, size, description="File")))
     if is_workbook(file):
         yield read_workbook(file, choices)
     elif choices.sheet or choices.is_24_hour:
@@ -255,18 +243,6 @@ def _read(file: BufferedReader, options: dict[str, Any]) -> Iterator[ImportFile]
     else:
         with decode_file(file, options["encoding"]) as text_file:
             yield read_file(text_file, None if choices == ColumnChoices() else choices)
-
-
-def _track_position(rows: Iterator[ImportRow], file: BufferedReader, progress: Progress) -> Iterator[ImportRow]:
-    """Pass on all rows, and show how much of the file has been read."""
-    status = os.fstat(file.fileno())
-    size = status.st_size if stat.S_ISREG(status.st_mode) else None  # unknown for a pipe
-    task = progress.add_task("File", total=size)
-    for count, row in enumerate(rows):
-        if size and not count % services.BATCH_SIZE:
-            progress.update(task, completed=os.lseek(file.fileno(), 0, os.SEEK_CUR))
-        yield row
-    progress.update(task, completed=size)
 
 
 @contextmanager
