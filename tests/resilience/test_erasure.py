@@ -191,6 +191,8 @@ def test_crash_in_the_rewrite_of_a_request_is_a_warning(redis: Redis, core: Serv
     let_time_pass_after_the_attempt(redis, minutes=1)
     eventually(lambda: requests.get(f"{core.url}/health", timeout=30).ok, "a new connection")
     assert fetch_warnings(core) == ["redis-disk"]
+    with redis.client() as client:
+        assert client.ttl(keys.REWRITE_ATTEMPT) == -1, "nothing repeats the attempt, so its warning must not expire"
 
     run("user_service", "delete_user", "nobody@example.invalid", "--yes", REDIS_URL=redis.url, ADDITIONS="none")
 

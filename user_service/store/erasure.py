@@ -30,17 +30,19 @@ redis.call('DEL', KEYS[1])
 redis.call('SET', KEYS[1], requested_at)
 if redis.call('EXISTS', KEYS[2]) == 1 then redis.call('HSETNX', KEYS[2], 'requested_again_at', ARGV[1]) end
 """
+# An attempt without a request is obsolete: after a rollback, the worker of 2.0 has taken that request over.
 _START_SCRIPT = f"""
 local id, now, delay, skips_wait = ARGV[1], tonumber(ARGV[2]), tonumber(ARGV[3]), ARGV[4] == '1'
 local requested_at = redis.call('GET', KEYS[1])
-if not requested_at or (delay > 0 and now < requested_at + delay) then return 0 end
 local started_at, wait = unpack(redis.call('HMGET', KEYS[2], 'started_at', 'wait'))
+if started_at and not requested_at then redis.call('DEL', KEYS[2]) end
+if not requested_at or (delay > 0 and now < requested_at + delay) then return 0 end
 if started_at and now < started_at + wait and not skips_wait then return 0 end
 wait = wait and math.min(wait * {RETRY_FACTOR}, {MAX_RETRY_SECONDS}) or {FIRST_RETRY_SECONDS}
 redis.call('HDEL', KEYS[2], 'requested_again_at')
 redis.call('HSET', KEYS[2], 'id', id, 'started_at', now, 'wait', wait)
 redis.call('HSETNX', KEYS[2], '{UNERASED_SINCE_FIELD}', now)
-return redis.call('EXPIRE', KEYS[2], {2 * MAX_RETRY_SECONDS})
+return 1
 """
 # A request that came during the rewrite stays, because the new file may still have its data.
 _FINISH_SCRIPT = """

@@ -166,6 +166,16 @@ def test_failed_rewrite_is_a_warning_and_is_repeated_ever_more_rarely(redis, use
     assert not is_on_disk(tmp_path, ANN.encode())
 
 
+def test_warning_ends_if_release_2_0_has_taken_the_request_over(redis, users):
+    with redis.client() as client:
+        client.hset(keys.REWRITE_ATTEMPT, mapping={"id": "a", "started_at": 1, "wait": 600, "unerased_since": 1})
+    assert fetch_warnings(users) == ["redis-disk"]
+
+    run_worker(redis.url)
+
+    assert fetch_warnings(users) == []
+
+
 def test_successful_command_ends_the_warning_and_the_wait(redis, users, tmp_path):
     with no_room_for_a_rewrite(redis):
         delete_ann_a_minute_ago(redis, users)
