@@ -173,7 +173,8 @@ def test_every_stored_email_re_encodes_unchanged(tmp_path: Path) -> None:
                 states.add((key.kind, notification.is_final, notification.is_sent))
 
     # A cancellation and an opt-in email are final: they leave the log once they are sent.
-    lasting_kinds = set(NotificationKind) - {NotificationKind.OPT_IN, NotificationKind.MOVED_DATE}
+    unreleased_kinds = {NotificationKind.LEFT_OUT}  # until the store of 2.1 is recorded
+    lasting_kinds = set(NotificationKind) - {NotificationKind.OPT_IN, NotificationKind.MOVED_DATE} - unreleased_kinds
     assert states == {
         *((kind, False, is_sent) for kind in lasting_kinds for is_sent in (False, True)),
         (NotificationKind.MOVED_DATE, False, True),
