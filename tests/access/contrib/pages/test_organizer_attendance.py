@@ -106,3 +106,20 @@ def test_she_moves_with_her_series_where_she_has_no_other_meeting(api_request, a
 
     assert count_reservations(poll) == reserved
     assert ("You attend at the new time too" in read_text(page)) == has_login
+
+
+@pytest.mark.parametrize("tab", [{}, {"as": ""}], ids=["no-script", "tab"])
+def test_organizer_in_the_browser_of_a_user_marks_no_hours_for_her(poll, bob, tab):
+    save(open_browser(token=bob), poll.path, name="Bob", free="monday.10", timezone="Europe/Berlin")
+    poll.schedule()
+    slot, hours = poll.stored.event.slot, poll.stored.get_participant("Bob").hours
+    shared = open_browser(poll.key, token=bob)
+
+    page = shared.post(f"{poll.path}/slot", {"begin": "2030-01-07T15:00", "timezone": "UTC", **tab})
+    result = press(shared, page, "Change it")
+    if "Schedule anyway" in read_text(result):
+        press(shared, result, "Schedule anyway")
+
+    assert poll.stored.event.slot != slot
+    assert poll.stored.get_participant("Bob").hours == hours
+    assert "You attend at the new time too" not in read_text(page)
