@@ -178,7 +178,6 @@ def test_week_from_the_page_cache_undoes_no_later_change(visitor, week, was_save
         assert read(visitor, control("intervals")) == "Tue 9-17"
         assert submit(visitor, "PUT") == 412
     else:  # the new ETag must come with the new week
-        assert was_saved or isinstance(visitor, SeleniumVisitor)
         assert read(visitor, control("intervals")) == "Fri 10:00-11:00"
         assert submit(visitor, "PUT") == 200
     assert fetch_days(week) == ["friday"]

@@ -229,7 +229,7 @@ def test_after_a_conflict_my_week_can_be_kept(stale: Any, visitor: Client, clien
 
 
 def test_after_a_conflict_my_week_can_be_discarded(stale: Any, visitor: Client) -> None:
-    assert b'<form action="#"><button class="quiet">Discard mine</button></form>' in stale.content
+    assert b'<form id="discard" action="#"><button class="quiet">Discard mine</button></form>' in stale.content
 
     assert read_form(visitor.get(ANN))["hours"] == ["6.10"]
 
