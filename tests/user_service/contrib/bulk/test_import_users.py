@@ -122,7 +122,7 @@ def test_bad_json_lines_are_reported_and_the_others_are_imported(import_lines: I
     ]  # fmt: skip
     assert lines[3].startswith("line 5: nmae: Unknown field.")
     assert lines[4].startswith("line 6: week: A week is 168 binary")
-    assert lines[6].startswith("line 8: created_at: Use an RFC 3339 timestamp")
+    assert lines[6].startswith("line 8: created_at: Write a time with its offset")
     assert lines[7] == "line 9: A body can have at most 2097152 bytes."
     assert client.get("/users/bob@example.org").status_code == 200
 
@@ -186,11 +186,10 @@ def test_nothing_is_imported_after_unmatched_quotes(import_lines: Import, client
 
 
 @pytest.mark.parametrize("lines", [(), ("", ""), ("email,name",), ("email,name", ","), ("[]",)])
-def test_empty_file_is_a_success_with_a_hint(import_lines: Import, lines: tuple[str, ...]) -> None:
+def test_empty_file_is_a_success(import_lines: Import, lines: tuple[str, ...]) -> None:
     result = import_lines(*lines)
 
     assert (result.code, result.out) == (0, "created 0, updated 0, unchanged 0, bad 0\n")
-    assert result.err.splitlines()[-1] == "The file has no users."
 
 
 def test_file_errors_exit_with_1(tmp_path: Path) -> None:

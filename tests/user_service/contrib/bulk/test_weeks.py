@@ -50,7 +50,7 @@ def test_usual_layouts_are_read(client, table, expected):
         ("Availability / Mon 9:10-12", "quarter of an hour"),
         ("Schedule / Di 9-12", "'Di' is no day"),
         ("Schedule / Mon 0900-1700", "Cannot read"),
-        ("Mon,Tue / 9-12,maybe", "For a day off, write off"),
+        ("Mon,Tue / 9-12,maybe", "--replace maybe HOURS"),
         ("Mon,Tue / 12-Sep,9-12", "Cannot read 'Mon 12-Sep'"),
         ("Availability / #N/A", "'Availability' has the error #N/A"),
         ("Mon,Tue,Wed / 9-12, 14-17,9-12,", "Put quotes"),
@@ -225,7 +225,7 @@ def test_separator_at_the_end_of_a_row_is_no_error(client, cells):
 def test_last_column_without_a_header_is_told_to_get_one():
     err = import_table("Monday,,Sunday, / 9,12,13,17", code=1)
 
-    assert "line 2: Column 6 has no header. Add one, or move '17' into the column that it belongs to.\n" in err
+    assert "line 2: Column 6 has no header. Add one, move '17' into its column, or put quotes" in err
 
 
 @pytest.mark.parametrize("end", ["", ","])

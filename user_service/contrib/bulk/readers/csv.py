@@ -19,7 +19,7 @@ from user_service.contrib.bulk.readers.columns import Column
 from user_service.contrib.bulk.readers.headers import Role, is_secondary
 from user_service.contrib.bulk.readers.hour_values import find_stray_hours, has_range
 from user_service.contrib.bulk.readers.layout import Layout, select_layout
-from user_service.contrib.bulk.readers.rows import ParsedRow, build_error_row, skip_if_without_email, validate_row
+from user_service.contrib.bulk.readers.rows import build_error_row, skip_if_without_email, validate_row
 from user_service.contrib.bulk.readers.table import CSVRow, Table, iter_tables
 from user_service.contrib.bulk.readers.timezones import parse_timezone
 from user_service.contrib.bulk.readers.values import FORMULA_ERROR, NO_RESULT, extract_emails, normalize_name
@@ -137,9 +137,7 @@ def _validate_cells(layout: Layout, header: CSVRow, row: CSVRow) -> None:
         remedy = "Put quotes around cells that contain the separator."
         raise ParseError(f"This row has {row.width} cells, but the header has {header.width}. {remedy}")
     if has_cells_without_header:
-        remedy = f"Add one, or move {row.cells[-1]!r} into the column that it belongs to."
-        if layout.week:
-            remedy += " But if the week contains the separator, put quotes around it."
+        remedy = f"Add one, move {row.cells[-1]!r} into its column, or put quotes around a cell with the separator."
         raise ParseError(f"Column {len(row.cells)} has no header. {remedy}")
     if layout.week and layout.week.is_one_cell and (surplus > 0 or not layout.choices.availability):
         week_cell, *next_cells = row.cells[layout.week.columns[0].index :] or [""]
@@ -150,8 +148,8 @@ def _validate_cells(layout: Layout, header: CSVRow, row: CSVRow) -> None:
             raise ParseError(f"{cell!r} follows the week, in another column. {remedy}")
 
 
-def _parse_row(layout: Layout, header: CSVRow, row: CSVRow, cells: list[str], emails: list[str]) -> ParsedRow:
-    """Convert a row to serializer data. Raise ParseError or ValidationError."""
+def _parse_row(layout: Layout, header: CSVRow, row: CSVRow, cells: list[str], emails: list[str]) -> ImportRow:
+    """Convert a row to values for the serializer. Raise ParseError or ValidationError."""
     _validate_cells(layout, header, row)
     for column in chain(*layout.used.values()) if "#" in "".join(cells) else ():
         if FORMULA_ERROR.fullmatch(cell := cells[column.index]):
@@ -168,7 +166,7 @@ def _parse_row(layout: Layout, header: CSVRow, row: CSVRow, cells: list[str], em
         except ValueError as exc:
             raise ValidationError({"timezone": [str(exc)]}) from None
     hours, warnings = _parse_hours(layout.week, cells, layout.choices) if layout.week else ((), [])
-    return ParsedRow(data, emails[1:], warnings, hours)
+    return ImportRow(row.line, data, other_emails=emails[1:], warnings=warnings, hours=hours)
 
 
 def _parse_hours(week: WeekLayout, cells: list[str], choices: ColumnChoices) -> tuple[Hours, list[str]]:
@@ -182,8 +180,6 @@ def _parse_hours(week: WeekLayout, cells: list[str], choices: ColumnChoices) -> 
         # Unlike "Intervals", other headers often have remarks such as "flexible" below them, which cost no user.
         if week.columns[0].words != "intervals" and not has_range(week.build_text(cells)):
             return (), [f"The availability is not imported. {message}"]
-    elif message.startswith("Cannot read"):
-        message += " For a day off, write off."
     elif choices.sheet and not choices.is_24_hour and week.needs_24_hour_clock(cells):
         message += f" {CLOCK}"
     raise ValidationError({"intervals": [message]})

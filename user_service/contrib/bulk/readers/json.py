@@ -4,7 +4,7 @@ import io
 import json
 import re
 from collections.abc import Iterator
-from functools import partial
+from typing import Any
 
 from rest_framework.exceptions import ParseError
 
@@ -13,7 +13,7 @@ from user_service.contrib.bulk.exceptions import FileFormatError
 from user_service.contrib.bulk.models import ImportFile, ImportRow
 from user_service.contrib.bulk.readers.encoding import iter_lines
 from user_service.contrib.bulk.readers.json_spellings import respell_user
-from user_service.contrib.bulk.readers.rows import ParsedRow, build_error_row, validate_row
+from user_service.contrib.bulk.readers.rows import build_error_row, validate_row
 from user_service.contrib.bulk.serializers import UserImportSerializer
 
 # JSON Lines is streamed and has no limit. Other JSON is read into memory.
@@ -62,12 +62,12 @@ def _read_document(document: str, first_line_number: int) -> Iterator[ImportRow]
 
 def _read_object(line_number: int, text: str) -> ImportRow:
     serializer = UserImportSerializer.shared()
-    row = validate_row(line_number, serializer, partial(_parse_object, text))
+    row = validate_row(line_number, serializer, lambda: ImportRow(line_number, _parse_object(text)))
     if not row.errors:  # respelling every object would slow down the import of an export
         return row
-    return validate_row(line_number, serializer, lambda: ParsedRow(respell_user(_parse_object(text).data)))
+    return validate_row(line_number, serializer, lambda: ImportRow(line_number, respell_user(_parse_object(text))))
 
 
-def _parse_object(text: str) -> ParsedRow:
+def _parse_object(text: str) -> Any:
     """Parse with the API's parser, so that a file has the same limits as a request body."""
-    return ParsedRow(JSONParser().parse(io.BytesIO(text.strip().encode())))
+    return JSONParser().parse(io.BytesIO(text.strip().encode()))

@@ -1,40 +1,30 @@
 """Validate the rows of an import file, whatever its format."""
 
-from collections.abc import Callable, Sequence
-from typing import Any, NamedTuple
+from collections.abc import Callable
 
 from rest_framework.exceptions import APIException, ParseError
 
 from common.api.emails import is_valid_email, parse_email
 from common.api.exceptions import flatten_errors
-from user_service.contrib.bulk.models import Hours, ImportRow
+from user_service.contrib.bulk.models import ImportRow
 from user_service.contrib.bulk.readers.encoding import NOT_UTF_8_MESSAGE
 from user_service.contrib.bulk.serializers import UserImportSerializer
 
 
-class ParsedRow(NamedTuple):
-    """The input for the serializer, and what else a reader has found in the row. See `ImportRow`."""
-
-    data: Any
-    other_emails: Sequence[str] = ()
-    warnings: Sequence[str] = ()
-    hours: Hours = ()
-
-
-def validate_row(line: int, serializer: UserImportSerializer, parse: Callable[[], ParsedRow]) -> ImportRow:
-    """Call `parse` and validate the data that it returns. Errors of both steps are returned in the row.
+def validate_row(line: int, serializer: UserImportSerializer, parse: Callable[[], ImportRow]) -> ImportRow:
+    """Call `parse` and validate the values of its row. Errors of both steps are returned in a row.
 
     One serializer validates all rows of a file, as with `many=True`.
     """
     try:
-        parsed = parse()
-        values = serializer.run_validation(parsed.data)
+        row = parse()
+        row.values = serializer.run_validation(row.values)
     except UnicodeEncodeError:
         return build_error_row(line, ParseError(NOT_UTF_8_MESSAGE))
     except APIException as exc:
         return build_error_row(line, exc)
-    other_emails = [parse_email(email) for email in parsed.other_emails if is_valid_email(email)]
-    return ImportRow(line, values, other_emails=other_emails, warnings=list(parsed.warnings), hours=parsed.hours)
+    row.other_emails = [parse_email(email) for email in row.other_emails if is_valid_email(email)]
+    return row
 
 
 def build_error_row(line: int, exc: APIException) -> ImportRow:

@@ -9,8 +9,8 @@ from itertools import chain
 from typing import NamedTuple
 
 from common.domain import timezones
-from user_service.contrib.bulk.models import ImportFile
-from user_service.contrib.bulk.readers.rows import ParsedRow, skip_if_without_email, validate_row
+from user_service.contrib.bulk.models import ImportFile, ImportRow
+from user_service.contrib.bulk.readers.rows import skip_if_without_email, validate_row
 from user_service.contrib.bulk.readers.values import extract_emails, normalize_name
 from user_service.contrib.bulk.serializers import OptionalNameImportSerializer
 from user_service.ical.components import unfold
@@ -58,7 +58,7 @@ class Property(NamedTuple):
 def read_vcards(lines: Iterator[str], first_line_number: int) -> ImportFile:
     serializer = OptionalNameImportSerializer()
     cards = _iter_cards(lines, first_line_number)
-    rows = (validate_row(line_number, serializer, partial(_parse_card, card)) for line_number, card in cards)
+    rows = (validate_row(line, serializer, partial(_parse_card, line, card)) for line, card in cards)
     return ImportFile(map(skip_if_without_email, rows))
 
 
@@ -84,7 +84,7 @@ def _parse_properties(card: str) -> list[Property]:
     return [Property(name.upper(), parameters, value) for name, parameters, value in _PROPERTY.findall(unfolded)]
 
 
-def _parse_card(properties: list[Property]) -> ParsedRow:
+def _parse_card(line: int, properties: list[Property]) -> ImportRow:
     first_values = {prop.name: prop.value for prop in reversed(properties)}
     email_properties = sorted((prop for prop in properties if prop.name == "EMAIL"), key=lambda prop: prop.rank)
     email, *other_emails = extract_emails(prop.value for prop in email_properties) or [""]
@@ -93,7 +93,7 @@ def _parse_card(properties: list[Property]) -> ParsedRow:
         timezone = ""
     data = {"name": _parse_name(first_values), "email": email, "timezone": timezone}
     "".join(data.values()).encode()  # raises UnicodeEncodeError for the lone surrogates of undecodable bytes
-    return ParsedRow({field: value for field, value in data.items() if value}, other_emails)
+    return ImportRow(line, {field: value for field, value in data.items() if value}, other_emails=other_emails)
 
 
 def _parse_name(values: dict[str, str]) -> str:
