@@ -113,6 +113,7 @@ class ColumnChoices:
     sheet: str = ""
     is_24_hour: bool = False
     replacements: dict[str, str] = field(default_factory=dict)
+    default_timezone: str = field(default="", compare=False)  # unlike the others, it applies to every format
 
 
 @dataclass(frozen=True, slots=True)

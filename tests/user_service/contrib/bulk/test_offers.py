@@ -87,3 +87,64 @@ def test_misspelled_day_at_the_edge_is_not_left_out(client, table):
     assert ("would be lost" in err, get_offered_options(err)) == (True, [])
     assert "would be lost" in import_table(table, options=["--availability-column", "4"], code=1)
     assert get_week(client) is None
+
+
+@pytest.mark.parametrize(
+    ("table", "encoding"),
+    [
+        ("Availability / Mon 9-12", "cp1252"),
+        ("Availability / mardi au vendredi 19h-21h", "cp1252"),
+        ("Availability / mardi au vendredi 19h-21h", "utf-8"),
+        ("Thursday,Friday,Satuday / 9-12,9-12,9-12", "utf-8"),
+    ],
+)
+def test_message_with_options_names_the_time_zone_until_it_is_passed(tmp_path, table, encoding):
+    header, cells = table.split(" / ")
+    file = tmp_path / "club.csv"
+    file.write_bytes(f"Name,Email,{header}\nChloé,{IDA},{cells}".encode(encoding))
+
+    assert "pass --timezone." in call("import_users", str(file)).err
+    assert "--timezone" not in call("import_users", str(file), "--timezone", "Europe/Paris").err
+
+
+def test_import_that_needs_no_option_does_not_ask_for_a_time_zone(ann):
+    assert "--timezone" not in import_lines("Name,Email,Availability", "Ann,ann@example.org,Mon 9-12")
+
+
+def test_first_message_offers_to_replace_a_time_that_is_no_quarter_of_an_hour(client):
+    table = "Día,Hora inicio,Hora fin / Lunes,10:15,11:10"
+
+    err = import_table(table)
+    assert re.findall("--replace .*", err) == ["--replace 11:10 TIME"]
+
+    import_table(table, options=[*get_offered_options(err), "--replace", "11:10", "11:00"])
+    assert get_week(client) == "mon 10:15-11:00"
+
+
+@pytest.mark.parametrize("numbers", ["", "3", "34"])
+def test_grid_with_times_in_its_headers_gets_the_layout_and_no_option(client, numbers):
+    options = [f"--availability-column={number}" for number in numbers]
+    table = 'When? [9am-12pm],When? [6pm-9pm] / "Monday, Wednesday",Monday'
+
+    err = import_table(table, options=options, code=1 if numbers else 0)
+
+    assert "times in the cells" in err
+    assert "--" not in err
+    assert not get_week(client)
+
+
+@pytest.mark.parametrize("options", [[], ["--email-column", "2", "--name-column", "2"]])
+def test_table_with_a_column_for_each_person_gets_the_layout_and_no_option(options):
+    lines = ",Ida Holm,Bo Berg", f"Email,{IDA},bo@example.org", "Monday,9-12,9-13", "Tuesday,9-12,-"
+
+    err = import_lines(*lines, options=options, code=1)
+
+    assert "a row for each person" in err
+    assert "--" not in err
+
+
+def test_row_of_totals_with_a_name_is_invalid_and_costs_nobody(client):
+    err = import_lines("Name,Email,Mon,Tue", "IDA,9-12,9-12", "Summe,,1,1", code=1)
+
+    assert "Bad lines: 1." in err
+    assert get_week(client) == "mon 09:00-12:00; tue 09:00-12:00"

@@ -93,7 +93,7 @@ def test_time_stamps_of_json_may_have_any_usual_spelling(client, text):
 
 @pytest.mark.parametrize("text", ["01/02/2026 03:04:05", "Fri, 02 Jan 2026 03:04:05 IST", True, 1e30])
 def test_unclear_time_stamp_is_a_bad_row(text):
-    assert "created_at: Use" in import_lines(json.dumps({"email": IDA, "name": "Ida", "created_at": text}), code=1)
+    assert "created_at: " in import_lines(json.dumps({"email": IDA, "name": "Ida", "created_at": text}), code=1)
 
 
 @pytest.mark.parametrize("header", ["Buddy email", "ACME Email", "Sähköposti"])

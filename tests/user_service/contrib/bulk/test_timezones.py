@@ -140,3 +140,27 @@ def test_invalid_option_imports_nobody(client):
 
 def test_utc_is_reported_only_if_a_new_user_gets_hours(ann):
     assert UTC_NOTICE not in import_lines("Name,Email,Hours", "IDA,", "Ann,ann@example.org,Tue 9-12")
+
+
+@pytest.mark.parametrize("options", [[], ["--timezone", "Europe/London"]])
+@pytest.mark.parametrize("cities", [["London", "London"], ["London", "Leeds", "York"], []])
+def test_column_with_a_city_in_another_time_zone_stops_an_import_of_hours(client, cities, options):
+    others = [f"Bo Berg,bo{number}@example.org,{city},Mon 9-12" for number, city in enumerate(cities)]
+    lines = "Name,Email,Based in,Availability", *others, "IDA,Sydney,Mon 9-12"
+
+    offered = get_offered_options(import_lines(*lines, options=options, code=1))
+    assert get_timezone(client) is None
+
+    import_lines(*lines, options=[*offered, "--replace", "Leeds", "London", "--replace", "York", "London"])
+    assert get_timezone(client) == "Australia/Sydney"
+
+
+@pytest.mark.parametrize(
+    ("header", "cells", "options"),
+    [("Based in", "London", ["--timezone", "Europe/London"]), ("Born in,Time zone", "Sydney,Europe/London", [])],
+)
+def test_column_of_cities_that_would_change_nothing_is_left_out(client, header, cells, options):
+    err = import_lines(f"Name,Email,{header},Availability", f"IDA,{cells},Mon 9-12", options=options)
+
+    assert get_timezone(client) == "Europe/London"
+    assert "--timezone" not in err

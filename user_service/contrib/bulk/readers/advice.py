@@ -13,6 +13,11 @@ from user_service.contrib.bulk.readers.week_layouts import WeekLayout
 
 NO_COLUMN = "none"
 FILL_DOWN = "If hours without a name and an email belong to the person above them, pass --fill-down."
+TIMEZONE = "If the file gives no time zone for a new user, pass --timezone."
+LAYOUT = (
+    "Hours need a row for each person or shift, with the times in the cells and the days in the same cells "
+    "(Mon-Fri 9-17), in the headers (Mon, or Mon start and Mon end), or in a column Day."
+)
 CLOCK = "If the workbook's times are on the 24-hour clock, so that 1:00 is at night, pass --24-hour."
 ABSENCES = (
     "This seems to be a list of absences, which this command does not store. Follow the recipe Absences in "
@@ -22,7 +27,7 @@ LOST_DAY = (
     "The hours in column {number}, {header!r}, would be lost. Give it a header such as Tuesday or Mon end. "
     "To leave it out, pass --availability-column for each other column of hours, or --availability-column none."
 )
-_REPLACE = "To say what these cells mean, pass HOURS such as '8-12, 14-18' or off, or a ZONE such as Europe/Berlin:"
+_REPLACE = "Say what these cells mean (HOURS: '8-12, 14-18' or off; TIME: 8:00 or 8:15; ZONE: Europe/Berlin):"
 _CUT_WEEK = " If a week is cut at a separator, put quotes around it."
 _MAX_SAMPLE_LENGTH = 40
 _MAX_CANDIDATES = 10  # for each option
@@ -47,11 +52,9 @@ def format_doubts(week: WeekLayout, others: list[Column], title: str) -> list[st
 def format_no_hours(others: list[Column], finder: WeekFinder, options: list[str]) -> str:
     lines = ["No hours were imported."] if others else []
     with_times = [each for each in others if any(has_range(cell) or is_clock_time(cell) for cell in each.values)]
+    with_times += [each for each in finder.day_columns if has_range(each.header.text)]
     if with_times and not finder.layouts:
-        lines.append(
-            f"If the times in {_format_headers(with_times)} are weekly free time, add their days: in the cells "
-            "(Mon-Fri 9-17), as headers (Mon, or Mon start and Mon end), or in a column Day."
-        )
+        lines.append(f"The times in {_format_headers(with_times)} are left out. {LAYOUT}")
     return "\n".join(lines + options)
 
 
@@ -72,7 +75,6 @@ def format_options(
         lines += [_format_option(columns, "timezone", [column]) for column in zones[:_MAX_CANDIDATES]]
         lines.append(f"  {f'--timezone-column {NO_COLUMN}':<44} to import no time zones")
     if lines and layouts:
-        lines.append("If the file gives no time zone for a new user, pass --timezone.")
         if not choices.fill_down and has_open_shifts(layouts[0], own):
             lines.append(FILL_DOWN)
         if choices.sheet and not choices.is_24_hour and any(map(layouts[0].needs_24_hour_clock, columns[0].sample)):
@@ -87,7 +89,7 @@ def format_replacements(
     kinds = {cell: "ZONE" for cell in zone.values if not can_parse(parse_timezone, cell)} if zone else {}
     for row in week.columns[0].sample if week else ():
         if week and (any(row[column.index] for column in own) or week.may_be_shift(row)):
-            kinds |= dict.fromkeys(week.find_unclear_cells(row), "HOURS")
+            kinds |= {cell: "TIME" if is_clock_time(cell) else "HOURS" for cell in week.find_unclear_cells(row)}
     cells = [cell for cell in kinds if cell not in choices.replacements and cell.replace("\n", "").isprintable()]
     lines = [f"  --replace {shlex.quote(cell)} {kinds[cell]}" for cell in cells[:_MAX_CANDIDATES]]
     return [_REPLACE, *lines] if lines else []

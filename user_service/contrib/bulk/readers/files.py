@@ -35,7 +35,8 @@ def read_file(file: io.TextIOWrapper, choices: ColumnChoices | None = None) -> I
 
     content = line.strip().upper()
     is_json = _JSON_START.match(content)
-    if choices and (is_json or content == "BEGIN:VCARD"):
+    choices = choices or ColumnChoices()
+    if choices != ColumnChoices() and (is_json or content == "BEGIN:VCARD"):
         raise FileFormatError("Only CSV files and workbooks have columns. Omit the options that choose them.")
     if content == "BEGIN:VCARD":
         return read_vcards(iter_lines(file, line), line_number)
@@ -43,7 +44,6 @@ def read_file(file: io.TextIOWrapper, choices: ColumnChoices | None = None) -> I
         raise FileFormatError("This is a calendar or a web page. Export the users as CSV.")
     if is_json:
         return read_json(file, line, line_number)
-    choices = choices or ColumnChoices()
     lines = _require_utf_8(iter_lines(file, line), line_number, choices)
     try:
         return ImportFile(read_tables(split_rows(lines, line_number), choices))

@@ -6,7 +6,7 @@ from user_service.contrib.bulk.exceptions import FileFormatError
 from user_service.contrib.bulk.models import ColumnChoices
 from user_service.contrib.bulk.readers import advice, week_columns
 from user_service.contrib.bulk.readers.columns import Column, Name, find_by_header, find_names
-from user_service.contrib.bulk.readers.headers import NAME_KINDS, Role
+from user_service.contrib.bulk.readers.headers import NAME_KINDS, Role, parse_header
 from user_service.contrib.bulk.readers.people import Person, find_email_columns, find_owner, select_person
 from user_service.contrib.bulk.readers.table import Table
 from user_service.contrib.bulk.readers.timezones import find_timezone_columns
@@ -50,11 +50,14 @@ def select_layout(table: Table, choices: ColumnChoices) -> Layout:
     emails, names = find_email_columns(columns), find_names(columns)
     if not choices.email and week_columns.lists_absences(columns, emails, f"{choices.sheet} {table.header.title}"):
         raise FileFormatError(advice.ABSENCES)
+    if not emails and any(row.has_email and parse_header(row.cells[0]).kind == "email" for row in rows):
+        raise FileFormatError(f"This table has a column for each person. {advice.LAYOUT}")
     try:
         person = _select_person(columns, emails, names, choices)
     except FileFormatError as exc:
-        zones = [] if choices.timezone else find_timezone_columns(columns)[1]
+        zones = [] if choices.timezone else find_timezone_columns(columns, choices.default_timezone)[1]
         options = advice.format_options(columns, emails, week_columns.WeekFinder(columns), zones, choices)
+        options += [advice.TIMEZONE] if options or choices.availability else []
         raise FileFormatError("\n".join([str(exc), *advice.format_people(columns, emails, names), *options])) from None
     return _build_layout(columns, person, table.header.title, choices)
 
@@ -66,7 +69,8 @@ def _build_layout(columns: list[Column], person: Person, title: str, choices: Co
     own = [*person.emails, *person.name.columns]
     others = [column for column in columns if column not in (*own, *fields.values())]
     # In a Google Groups export, the time zone belongs to the join time, not to the member.
-    timezone, zones = find_timezone_columns([] if choices.timezone or find_by_header(columns, "Join hour") else others)
+    candidates = [] if choices.timezone or find_by_header(columns, "Join hour") else others
+    timezone, zones = find_timezone_columns(candidates, choices.default_timezone)
     if choices.timezone.lower() not in ("", advice.NO_COLUMN):
         timezone = _get_column(columns, choices.timezone)
     fields = ({"timezone": timezone} if timezone else {}) | fields
@@ -77,27 +81,32 @@ def _build_layout(columns: list[Column], person: Person, title: str, choices: Co
     finder = week_columns.WeekFinder(others)
     chosen = [_get_column(columns, choice) for choice in choices.availability]
     week = finder.choose(chosen) if chosen else next(iter(finder.listed), None)
+    if week and set(week.columns) <= set(finder.day_columns) and not week.has_any_hours:
+        raise FileFormatError(f"These columns have days, but no times. {advice.LAYOUT}")
     layout = Layout(columns, person, fields, week, choices, week_columns.has_responses(columns, week))
     options = advice.format_options(columns, own, finder, zones, choices)
     offered_week, offered_zone = week or next(iter(finder.layouts), None), timezone or next(iter(zones), None)
-    replacements = advice.format_replacements(offered_week, offered_zone, own, choices)
+    has_zones = choices.default_timezone or (timezone and all(timezone.cells))
+    ask_timezone = [advice.TIMEZONE] if offered_week and not has_zones else []
+    remedies = advice.format_replacements(offered_week, offered_zone, own, choices) + ask_timezone
     if not week:
         # A column that is empty in the sample may have hours further down.
         if not options and (empty := [each for each in others if week_columns.is_free_time(each) and not each.values]):
             return layout._replace(week=WeekLayout({"": [(empty[0],)]}))
-        return layout._replace(advice=advice.format_no_hours(others, finder, options + replacements))
+        return layout._replace(advice=advice.format_no_hours(others, finder, options + remedies))
     if (lost := finder.find_lost_day(week)) and not (lost.words and chosen[1:] and set(chosen) == set(week.columns)):
-        raise FileFormatError(advice.LOST_DAY.format(number=lost.index + 1, header=lost.header.text))
+        message = advice.LOST_DAY.format(number=lost.index + 1, header=lost.header.text)
+        raise FileFormatError("\n".join([message, *ask_timezone]))
 
     others = [column for column in others if column not in week.columns and (column.words or column.values)]
     # The same days under the same headers may be those of two alternating weeks.
     others += [each for each in week.columns if len(each.words) > 1 and find_by_header(columns, each.words)[0] != each]
-    options += replacements
+    options += remedies
     message = "\n".join(advice.format_doubts(week, others, title) + options) if (others or title) and not chosen else ""
     is_free_time = week.is_one_cell and week_columns.is_free_time(week.columns[0]) and len(finder.layouts) == 1
     if zones or (message and (not is_free_time or advice.has_open_shifts(week, own))):
         raise FileFormatError(message or "\n".join(options))
-    return layout._replace(advice="\n".join(replacements), repeat_error="" if layout.has_responses else message)
+    return layout._replace(advice="\n".join(remedies), repeat_error="" if layout.has_responses else message)
 
 
 def _select_person(columns: list[Column], emails: list[Column], names: list[Name], choices: ColumnChoices) -> Person:

@@ -5,12 +5,12 @@ from functools import cache, lru_cache
 
 from common.domain import timezones
 from user_service.contrib.bulk.readers.columns import Column
-from user_service.contrib.bulk.readers.values import is_usual
+from user_service.contrib.bulk.readers.values import can_parse, is_usual
 from user_service.ical.tzid import resolve_user_timezone
 
 # The README prints this list. It matches a whole header, without its spaces.
 _HEADER = re.compile("(?:your)?timezone|tz|timezonesidkey|zeitzone|fuseauhoraire|zonahoraria")
-# Values that mean a time zone, even if they do not identify one. Countries, cities and US states do not count.
+# Values that mean a time zone, even if they do not identify one. Countries and US states do not count.
 _LIKE_A_TIMEZONE = re.compile(
     r"\(?(?:UTC|GMT)\b|(?:[ECMP][SD]T|[CEW]ES?T|[BIJK]ST|A[CEW][SD]T|MSK|SGT)$|.{,40} (?:Standard|Daylight) Time\b|"
     r"(?:Eastern|Central|Mountain|Pacific|Atlantic)(?: European)? Time\b",
@@ -23,12 +23,23 @@ _NAMESAKE = re.compile(
 )
 
 
-def find_timezone_columns(columns: list[Column]) -> tuple[Column | None, list[Column]]:
+def find_timezone_columns(columns: list[Column], default: str) -> tuple[Column | None, list[Column]]:
     """Return the column with a listed header, if there is just one, and the others that seem to hold other zones."""
     listed = [column for column in columns if _HEADER.fullmatch(column.words.replace(" ", ""))]
     filled = [column for column in listed if column.values] or listed
     found = filled[0] if filled and all(column.cells == filled[0].cells for column in filled) else None
-    return found, [each for each in columns if _holds_timezones(each) and not (found and each.cells == found.cells)]
+    others = [column for column in columns if not (found and column.cells == found.cells)]
+    return found, [each for each in others if _holds_timezones(each) or _holds_other_cities(each, found, default)]
+
+
+def _holds_other_cities(column: Column, listed: Column | None, default: str) -> bool:
+    """Return whether a row that would get the `default` zone has a city in another. A lone Sofia may be a name."""
+    cities = [cell for cell in column.values if "/" in (timezones.find_city_timezone(cell) or "")]  # not Japan
+    zones = {city: parse_timezone(city) for city in cities if can_parse(parse_timezone, city)}
+    if len(zones) < 2 and not is_usual(cell in zones for cell in column.values):
+        return False
+    unzoned = zones.keys() & {row[column.index] for row in column.sample if not (listed and row[listed.index])}
+    return not all(timezones.is_same_timezone(zones[city], default or timezones.DEFAULT_TIMEZONE) for city in unzoned)
 
 
 def _holds_timezones(column: Column) -> bool:

@@ -42,9 +42,9 @@ def is_usual(matches: Iterable[object]) -> bool:
     return sum(results) > len(results) / 2
 
 
-def can_parse(parse: Callable[[str], object], text: str) -> bool:
+def can_parse(parse: Callable[..., object], value: object) -> bool:
     try:
-        return bool(parse(text))
+        return bool(parse(value))
     except ValueError:
         return False
 

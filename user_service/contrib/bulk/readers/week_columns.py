@@ -35,8 +35,8 @@ class WeekFinder:
     """The `layouts` that some columns can form, best first. Those that are `listed` need no option."""
 
     def __init__(self, columns: list[Column]) -> None:
-        self._day_columns = list(filter(_holds_days, columns))
-        self._columns = [column for column in columns if column not in self._day_columns]
+        self.day_columns = list(filter(_holds_days, columns))
+        self._columns = [column for column in columns if column not in self.day_columns]
         headers = values.split_headers([column.header.text for column in self._columns])
         self._days = {column: days for column, (days, _) in zip(self._columns, headers, strict=True)}
         self._words = {column: words for column, (_, words) in zip(self._columns, headers, strict=True)}
@@ -77,9 +77,9 @@ class WeekFinder:
 
     def _find_shifts(self, weeks: list[Column]) -> list[WeekLayout]:
         times = [column for column in self._columns if not self._days[column] and column not in weeks]
-        groups = {days: self._group(times, [days]) for days in self._day_columns}
+        groups = {days: self._group(times, [days]) for days in self.day_columns}
         used = {column for found in groups.values() for group in found for column in group}
-        repeated = self._build([*self._day_columns, *(column for column in times if column in used)])
+        repeated = self._build([*self.day_columns, *(column for column in times if column in used)])
         if len(repeated.day_columns) > 1:  # Day 1, Start 1, End 1, Day 2, ...
             return [repeated]
         return [self._build(group) for found in groups.values() for group in found]
@@ -107,7 +107,7 @@ class WeekFinder:
 
     def _build(self, columns: list[Column]) -> WeekLayout:
         """Times without days in their header have those of the preceding column of days."""
-        day_columns = [column for column in columns if column in self._day_columns]
+        day_columns = [column for column in columns if column in self.day_columns]
         by_days: dict[str | Column, list[Column]] = defaultdict(list)
         for column in columns:
             if column not in day_columns:

@@ -15,6 +15,7 @@ from user_service.contrib.bulk.readers.values import can_parse
 Times = tuple[Column, ...]
 
 _WHOLE_WEEK_OFF = "Mon-Sun off"
+_ODD_MINUTES = re.compile(r"^(?:\d\d?[:.h]|\d\d)(?!00|15|30|45)\d\d", re.IGNORECASE)
 _RANGE_SEPARATOR = re.compile(r"(?<=[\dm]) ?[/+|] ?(?=\d)", re.IGNORECASE)
 
 
@@ -49,19 +50,17 @@ class WeekLayout:
         return self.has_hours(cells) or any(values.find_weekdays(cells[days.index]) for days in self.day_columns)
 
     def is_valid(self, cells: list[str]) -> bool:
-        try:
-            return bool(parse_hours(self.build_text(cells)))
-        except ValueError:
-            return False
+        return can_parse(lambda row: parse_hours(self.build_text(row)), cells)
 
     def find_unclear_cells(self, cells: list[str]) -> list[str]:
-        """Return the cells of an invalid row that cannot be read on their own. A start or an end is not judged."""
+        """Return the cells of an invalid row that cannot be read on their own."""
         texts = [cells[column.index] for column in self.columns if column not in self.day_columns]
         return [] if self.is_valid(cells) else [text for text in texts if text and not self._is_clear(text)]
 
     def _is_clear(self, cell: str) -> bool:
         week = cell if self.is_one_cell else f"Mon {_RANGE_SEPARATOR.sub(', ', cell)}"
-        return values.is_time(cell) or values.is_day_off(cell) or can_parse(parse_hours, week)
+        is_quarter = values.is_time(cell) and not _ODD_MINUTES.search(cell)
+        return is_quarter or values.is_day_off(cell) or can_parse(parse_hours, week)
 
     def needs_24_hour_clock(self, cells: list[str]) -> bool:
         """Return whether a row is valid only if a time such as 6:00 means 06:00."""

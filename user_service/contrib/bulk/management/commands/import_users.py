@@ -26,6 +26,7 @@ from user_service.contrib.bulk.exceptions import FileFormatError
 from user_service.contrib.bulk.hours import WEEK_EXAMPLE, format_bitmask
 from user_service.contrib.bulk.matching import People
 from user_service.contrib.bulk.models import ColumnChoices, ColumnSelection, ImportFile, ImportRow
+from user_service.contrib.bulk.readers.advice import TIMEZONE
 from user_service.contrib.bulk.readers.encoding import ENCODING_REMEDY, decode_file
 from user_service.contrib.bulk.readers.files import read_file
 from user_service.contrib.bulk.readers.timezones import parse_timezone
@@ -104,8 +105,6 @@ class Command(ServiceCommand):
         self._print_summary()
         if self.counts["bad"]:
             raise CommandError(f"Bad lines: {self.counts['bad']}.")
-        if not self.counts.total():
-            self.warn("The file has no users.")
 
     def _import_file(self, import_file: ImportFile, progress: Progress) -> None:
         for notice in import_file.notices:
@@ -184,8 +183,9 @@ class Command(ServiceCommand):
     def _print_summary(self) -> None:
         if not self.dry_run and (self.counts["created"] or self.counts["updated"]):
             self.log_change(f"created {self.counts['created']}, updated {self.counts['updated']}")
-        for line in self.first_columns.advice.splitlines():
-            self.warn(line)
+        if self.counts["bad"] or self.first_columns.advice != TIMEZONE:  # otherwise, no second run is needed
+            for line in self.first_columns.advice.splitlines():
+                self.warn(line)
         if count := self.result.left_in_utc:
             who = KNOWN_IN_UTC if self.timezone else NEW_IN_UTC
             self.warn(f"{who}: {count}. To change that, import them with a column Time zone.")
@@ -233,6 +233,7 @@ def _read(file: BufferedReader, options: dict[str, Any], progress: Progress) -> 
         sheet=options["sheet"],
         is_24_hour=options["24_hour"],
         replacements=dict(options["replace"]),
+        default_timezone=options["timezone"] and parse_timezone(options["timezone"]),
     )
     if size := file.seekable() and os.fstat(file.fileno()).st_size:  # unknown for a pipe
         file = BufferedReader(cast("RawIOBase", progress.wrap_file(file, size, description="File")))
@@ -242,7 +243,7 @@ def _read(file: BufferedReader, options: dict[str, Any], progress: Progress) -> 
         raise FileFormatError("Only workbooks have sheets and time cells. Omit --sheet and --24-hour.")
     else:
         with decode_file(file, options["encoding"]) as text_file:
-            yield read_file(text_file, None if choices == ColumnChoices() else choices)
+            yield read_file(text_file, choices)
 
 
 @contextmanager
