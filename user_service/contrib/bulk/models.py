@@ -1,7 +1,7 @@
 """The rows of import and export files, and the results of an import."""
 
 from collections import Counter
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, field
 from typing import Any, NamedTuple
 
@@ -114,6 +114,7 @@ class ColumnChoices:
     is_24_hour: bool = False
     replacements: dict[str, str] = field(default_factory=dict)
     default_timezone: str = field(default="", compare=False)  # unlike the others, it applies to every format
+    find_new_users: Callable[[list[str]], set[str]] = field(default=set, compare=False)  # those who would get it
 
 
 @dataclass(frozen=True, slots=True)

@@ -41,10 +41,7 @@ def iter_exports() -> Iterator[UserExport]:
 
 
 def iter_batches(rows: Iterable[ImportRow]) -> Iterator[list[ImportRow]]:
-    """Group valid rows for `import_batch`. A repeated email starts a new batch.
-
-    Calendars count toward the size of a batch by the time that they take to store.
-    """
+    """Group valid rows for `import_batch`. A repeated email starts a new batch, and calendars add to its size."""
     batch: dict[str, ImportRow] = {}
     size = 0
     for row in rows:
@@ -56,9 +53,8 @@ def iter_batches(rows: Iterable[ImportRow]) -> Iterator[list[ImportRow]]:
     yield list(batch.values())
 
 
-def find_new_users_without_timezone(rows: Sequence[ImportRow]) -> set[str]:
-    """Return the emails of rows that would give hours to a new user, although their time zone cell is empty."""
-    emails = [row.email for row in rows if row.needs_timezone and row.has_hours_without_timezone]
+def find_new_users(emails: list[str]) -> set[str]:
+    """Return the emails of those who have no time zone to keep."""
     pairs = zip(emails, users.get_records(emails), strict=True)
     return {email for email, record in pairs if record is None or _counts_as_new(decode_user(email, record))}
 

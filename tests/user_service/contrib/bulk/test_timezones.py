@@ -164,3 +164,22 @@ def test_column_of_cities_that_would_change_nothing_is_left_out(client, header, 
 
     assert get_timezone(client) == "Europe/London"
     assert "--timezone" not in err
+
+
+@pytest.mark.parametrize("city", ["Berlin", "Sydney"])
+def test_column_of_cities_stops_an_import_only_for_a_new_user(client, ann, city):
+    lines = "Name,Email,Office,Availability", f"Ann,ANN@example.org,{city},Mon 9-12"
+
+    import_lines(*lines)
+    import_lines(*lines, "IDA,London,Mon 9-12", options=["--timezone", "Europe/London"])
+
+    assert (get_timezone(client, "ann@example.org"), get_timezone(client)) == ("Europe/Berlin", "Europe/London")
+    assert "--timezone-column Office" in import_lines(*lines, "Bo Berg,bo@example.org,Berlin,Mon 9-12", code=1)
+
+
+def test_cities_with_the_local_time_of_the_option_stop_nothing(client):
+    lines = "Name,Email,City,Availability", "IDA,Vienna,Mon 9-12", "Bo Berg,bo@example.org,Zurich,Mon 9-12"
+
+    import_lines(*lines, options=["--timezone", "Europe/Berlin"])
+
+    assert (get_timezone(client), get_week(client)) == ("Europe/Berlin", "mon 09:00-12:00")

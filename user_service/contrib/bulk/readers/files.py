@@ -23,8 +23,7 @@ _CALENDAR_OR_HTML_PREFIXES = ("BEGIN:", "<!", "<?", "<HTML", "<TABLE")
 def read_file(file: io.TextIOWrapper, choices: ColumnChoices | None = None) -> ImportFile:
     """Read a JSON, vCard or CSV file. The first non-empty line determines the format.
 
-    Raises:
-        FileFormatError: The file has another format, has no usable CSV header, or is not CSV but has `choices`.
+    Raise FileFormatError if the file has another format, has no usable CSV header, or is not CSV but has `choices`.
     """
     line_number, line = 1, read_line(file)
     while line and not line.strip(f"{_BOM} \t\r\n"):

@@ -55,7 +55,7 @@ def select_layout(table: Table, choices: ColumnChoices) -> Layout:
     try:
         person = _select_person(columns, emails, names, choices)
     except FileFormatError as exc:
-        zones = [] if choices.timezone else find_timezone_columns(columns, choices.default_timezone)[1]
+        zones = [] if choices.timezone else find_timezone_columns(columns, emails, choices)[1]
         options = advice.format_options(columns, emails, week_columns.WeekFinder(columns), zones, choices)
         options += [advice.TIMEZONE] if options or choices.availability else []
         raise FileFormatError("\n".join([str(exc), *advice.format_people(columns, emails, names), *options])) from None
@@ -70,7 +70,7 @@ def _build_layout(columns: list[Column], person: Person, title: str, choices: Co
     others = [column for column in columns if column not in (*own, *fields.values())]
     # In a Google Groups export, the time zone belongs to the join time, not to the member.
     candidates = [] if choices.timezone or find_by_header(columns, "Join hour") else others
-    timezone, zones = find_timezone_columns(candidates, choices.default_timezone)
+    timezone, zones = find_timezone_columns(candidates, person.emails, choices)
     if choices.timezone.lower() not in ("", advice.NO_COLUMN):
         timezone = _get_column(columns, choices.timezone)
     fields = ({"timezone": timezone} if timezone else {}) | fields

@@ -12,10 +12,7 @@ from user_service.contrib.bulk.serializers import UserImportSerializer
 
 
 def validate_row(line: int, serializer: UserImportSerializer, parse: Callable[[], ImportRow]) -> ImportRow:
-    """Call `parse` and validate the values of its row. Errors of both steps are returned in a row.
-
-    One serializer validates all rows of a file, as with `many=True`.
-    """
+    """Call `parse` and validate the row with the serializer that a file's rows share. Errors are returned in a row."""
     try:
         row = parse()
         row.values = serializer.run_validation(row.values)

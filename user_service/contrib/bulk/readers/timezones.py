@@ -3,9 +3,11 @@
 import re
 from functools import cache, lru_cache
 
+from common.api.emails import is_valid_email, parse_email
 from common.domain import timezones
+from user_service.contrib.bulk.models import ColumnChoices
 from user_service.contrib.bulk.readers.columns import Column
-from user_service.contrib.bulk.readers.values import can_parse, is_usual
+from user_service.contrib.bulk.readers.values import can_parse, extract_emails, is_usual
 from user_service.ical.tzid import resolve_user_timezone
 
 # The README prints this list. It matches a whole header, without its spaces.
@@ -23,23 +25,28 @@ _NAMESAKE = re.compile(
 )
 
 
-def find_timezone_columns(columns: list[Column], default: str) -> tuple[Column | None, list[Column]]:
+def find_timezone_columns(
+    columns: list[Column], emails: list[Column], choices: ColumnChoices
+) -> tuple[Column | None, list[Column]]:
     """Return the column with a listed header, if there is just one, and the others that seem to hold other zones."""
     listed = [column for column in columns if _HEADER.fullmatch(column.words.replace(" ", ""))]
     filled = [column for column in listed if column.values] or listed
     found = filled[0] if filled and all(column.cells == filled[0].cells for column in filled) else None
     others = [column for column in columns if not (found and column.cells == found.cells)]
-    return found, [each for each in others if _holds_timezones(each) or _holds_other_cities(each, found, default)]
+    return found, [c for c in others if _holds_timezones(c) or _holds_other_cities(c, found, emails, choices)]
 
 
-def _holds_other_cities(column: Column, listed: Column | None, default: str) -> bool:
-    """Return whether a row that would get the `default` zone has a city in another. A lone Sofia may be a name."""
+def _holds_other_cities(column: Column, listed: Column | None, emails: list[Column], choices: ColumnChoices) -> bool:
+    """Return whether a new user who would get the default zone has a city in another. A lone Sofia may be a name."""
     cities = [cell for cell in column.values if "/" in (timezones.find_city_timezone(cell) or "")]  # not Japan
     zones = {city: parse_timezone(city) for city in cities if can_parse(parse_timezone, city)}
     if len(zones) < 2 and not is_usual(cell in zones for cell in column.values):
         return False
-    unzoned = zones.keys() & {row[column.index] for row in column.sample if not (listed and row[listed.index])}
-    return not all(timezones.is_same_timezone(zones[city], default or timezones.DEFAULT_TIMEZONE) for city in unzoned)
+    default = choices.default_timezone or timezones.DEFAULT_TIMEZONE
+    elsewhere = {city for city, zone in zones.items() if not timezones.has_same_current_rule(zone, default)}
+    rows = [row for row in column.sample if row[column.index] in elsewhere and not (listed and row[listed.index])]
+    addresses = [address for row in rows for address in extract_emails(row[email.index] for email in emails)[:1]]
+    return bool(choices.find_new_users([parse_email(address) for address in addresses if is_valid_email(address)]))
 
 
 def _holds_timezones(column: Column) -> bool:

@@ -18,10 +18,7 @@ _UMLAUT = re.compile("(?<=[aou])e")  # addresses spell ü as u or as ue
 
 
 def extract_emails(values: Iterable[str]) -> list[str]:
-    """Return the email addresses in `values`, each of which may list several.
-
-    If there is no address, return the first value, so that validation reports it as invalid.
-    """
+    """Return all email addresses in `values`, or else the first value, so that validation reports it as invalid."""
     parts = [*filter(None, map(str.strip, _EMAIL_SEPARATOR.split(INVISIBLE_CHARACTERS.sub("", ";".join(values)))))]
     mailboxes = map(_MAILBOX.fullmatch, [part for part in parts if "@" in part] or parts[:1])
     emails = [mailbox[1].strip() for mailbox in mailboxes if mailbox]

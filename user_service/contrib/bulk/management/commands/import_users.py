@@ -135,7 +135,8 @@ class Command(ServiceCommand):
                 self.table_starts.append(row.line)
         shown: Counter[int] = Counter()
         for batch in services.iter_batches(self._filter_valid_rows(progress.track(people, description="Users"))):
-            rejected = set() if self.timezone else services.find_new_users_without_timezone(batch)
+            unzoned = [row.email for row in batch if row.needs_timezone and row.has_hours_without_timezone]
+            rejected = set() if self.timezone else services.find_new_users(unzoned)
             for row in batch:
                 if row.email in rejected:
                     self._report_errors(row.line, [{"field": "timezone", "message": NO_TIMEZONE, "code": "required"}])
@@ -234,6 +235,7 @@ def _read(file: BufferedReader, options: dict[str, Any], progress: Progress) -> 
         is_24_hour=options["24_hour"],
         replacements=dict(options["replace"]),
         default_timezone=options["timezone"] and parse_timezone(options["timezone"]),
+        find_new_users=services.find_new_users,
     )
     if size := file.seekable() and os.fstat(file.fileno()).st_size:  # unknown for a pipe
         file = BufferedReader(cast("RawIOBase", progress.wrap_file(file, size, description="File")))
