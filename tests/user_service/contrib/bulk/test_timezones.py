@@ -183,3 +183,11 @@ def test_cities_with_the_local_time_of_the_option_stop_nothing(client):
     import_lines(*lines, options=["--timezone", "Europe/Berlin"])
 
     assert (get_timezone(client), get_week(client)) == ("Europe/Berlin", "mon 09:00-12:00")
+
+
+def test_column_time_zone_is_offered_before_a_column_of_cities(client):
+    lines = "Name,Email,Office,Time zone,Availability", "IDA,London,Asia/Tokyo,Mon 9-12", "Bo,bo@example.org,Paris,,"
+
+    import_lines(*lines, options=get_offered_options(import_lines(*lines, code=1)))
+
+    assert get_timezone(client) == "Asia/Tokyo"

@@ -28,12 +28,13 @@ _NAMESAKE = re.compile(
 def find_timezone_columns(
     columns: list[Column], emails: list[Column], choices: ColumnChoices
 ) -> tuple[Column | None, list[Column]]:
-    """Return the column with a listed header, if there is just one, and the others that seem to hold other zones."""
+    """Return the only column with a listed header, and all to choose from if others seem to hold other zones."""
     listed = [column for column in columns if _HEADER.fullmatch(column.words.replace(" ", ""))]
     filled = [column for column in listed if column.values] or listed
     found = filled[0] if filled and all(column.cells == filled[0].cells for column in filled) else None
     others = [column for column in columns if not (found and column.cells == found.cells)]
-    return found, [c for c in others if _holds_timezones(c) or _holds_other_cities(c, found, emails, choices)]
+    rivals = [each for each in others if _holds_timezones(each) or _holds_other_cities(each, found, emails, choices)]
+    return found, [found, *rivals] if found and found.values and rivals else rivals
 
 
 def _holds_other_cities(column: Column, listed: Column | None, emails: list[Column], choices: ColumnChoices) -> bool:
