@@ -32,18 +32,26 @@ def test_marks_return_with_the_hours_that_the_organizer_had_removed(open_page, s
     expect(page.locator("[name=free]:checked")).to_have_count(4)
 
 
-@pytest.mark.parametrize(
-    "change",
-    [{"weekdays": [f"{DAY:%A}".lower()]}, {"start": "00:00", "end": "24:00", "duration": 1440}],
-    ids=["weekdays", "whole days"],
-)
-def test_mark_is_refused_if_the_poll_has_another_kind_of_day(open_page, system, change):
+def test_first_mark_is_refused_if_the_poll_has_switched_to_weekdays(open_page, system):
+    poll = Event(system)
+    page = open_page(poll.link, timezone_id=TIMEZONE)
+    page.get_by_label("Your name", exact=True).fill("Dora")
+    stop_updates(page, poll)
+    poll.call("PATCH", weekdays=[f"{DAY:%A}".lower()])
+
+    hour_cell(page, "12:00").click()
+
+    expect(page.locator("[data-state]")).to_contain_text("Your last marks were not saved.")
+    assert poll.participant_names == []
+
+
+def test_mark_is_refused_if_the_poll_has_switched_to_whole_days(open_page, system):
     poll = Event(system)
     page = open_page(poll.link, timezone_id=TIMEZONE)
     page.get_by_label("Your name", exact=True).fill("Dora")
     stop_updates(page, poll)  # before the save, which starts an update
     paint(page, "10:00")
-    poll.call("PATCH", **change)
+    poll.call("PATCH", start="00:00", end="24:00", duration=1440)
 
     hour_cell(page, "12:00").click()
 
