@@ -10,6 +10,7 @@ import requests
 from cryptography.fernet import Fernet
 
 from common.domain.intervals import merge
+from common.domain.timezones import to_epoch_minutes
 from tests.support import factories
 from tests.support.caldav_servers import (
     PASSWORD,
@@ -174,6 +175,10 @@ def server(request: pytest.FixtureRequest) -> Iterator[CalDAVServer]:
         yield started
 
 
+def to_minutes(intervals):
+    return {(to_epoch_minutes(start), to_epoch_minutes(end)) for start, end in intervals}
+
+
 def test_same_events_make_the_same_busy_time(server: CalDAVServer, ann: Ann) -> None:
     """First many events, then changed ones, then many calendars."""
     server.add_calendar("work")
@@ -195,7 +200,7 @@ def test_same_events_make_the_same_busy_time(server: CalDAVServer, ann: Ann) -> 
     for number, (start, _) in enumerate(evenings):
         server.add_calendar(f"more{number}")
         server.put(f"more{number}", "1", *lasts(start))
-    assert ann.read() == {*merge(busy | evenings)}
+    assert to_minutes(ann.read()) == {*merge(to_minutes(busy | evenings))}
     for number in range(12):
         server.delete_calendar(f"more{number}")
     assert ann.read() == busy
