@@ -1,4 +1,4 @@
-"""Restart `runserver` after an edit of a file that a process caches: a static file, a README or a translation."""
+"""Restart `runserver` after an edit of a file that a process caches: a static file, the manual or a translation."""
 
 from pathlib import Path
 from typing import Any
@@ -11,8 +11,7 @@ from common.staticfiles import ROOT, iter_static_files
 def watch_cached_files(sender: BaseReloader, **kwargs: Any) -> None:
     for file in iter_static_files("[!.]*"):  # editors keep writing to their hidden files
         sender.extra_files.update((file, file.parent))  # a new file changes its folder
-    for package in ("common", "compose", "*_service"):
-        sender.extra_files.update(ROOT.glob(f"{package}/**/README.md"))
+    sender.watch_dir(ROOT / "common" / "manual", "**/*.md")
 
 
 def restart_for_translations(file_path: Path, **kwargs: Any) -> None:

@@ -23,7 +23,7 @@ def check_production(**kwargs: Any) -> list[CheckMessage]:
         hint = "Set ALLOWED_HOSTS to the names under which the system is reached, separated by commas."
         errors.append(Error("ALLOWED_HOSTS allows any host name.", hint=hint, id="common.E002"))
     if settings.IS_OPEN:
-        hint = "Set ACCESS=token, for all three services. See user_service/access/README.md."
+        hint = "Set ACCESS=token, for all three services. See common/manual/guide/access.md."
         errors.append(Error("Without a token, every caller can read and change all data.", hint=hint, id="common.E003"))
     if urlsplit(settings.PUBLIC_URLS["user-service"]).hostname in (None, "localhost"):
         hint = "Set USER_SERVICE_PUBLIC_URL to the address that browsers use, such as https://meet.example.org."

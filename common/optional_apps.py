@@ -56,15 +56,6 @@ def is_enabled(name: str) -> bool:
     return name in get_enabled_apps()
 
 
-def is_folder_enabled(folder: str) -> bool:
-    """Return whether a folder, given relative to the project root, belongs to the core or to an enabled app."""
-    return all(
-        is_enabled(name)
-        for name, app in OPTIONAL_APPS.items()
-        if any(Path(folder).is_relative_to(app_folder) for app_folder in app.folders)
-    )
-
-
 @cache
 def get_enabled_apps() -> frozenset[str]:
     return parse_app_names(env.string_list("ADDITIONS", "all"))

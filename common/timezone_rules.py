@@ -31,7 +31,7 @@ def warn_if_outdated() -> None:
 def _warn_once(system_version: str) -> None:
     logger.warning(
         "W2Meet uses the time zone rules %s, but this system has %s, so local times may be wrong. "
-        "To update the rules, see compose/timezones/README.md.",
+        "To update the rules, see common/manual/operating/time-zones.md.",
         RULES_VERSION,
         system_version,
     )

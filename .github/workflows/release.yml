@@ -8,7 +8,7 @@ permissions: {contents: read}
 jobs:
   release:
     runs-on: ubuntu-latest
-    timeout-minutes: 260 # twice the slowest time in tests/README.md
+    timeout-minutes: 260 # twice the slowest time in common/manual/contributing/tests.md
     # The check installs Debian's packages, and starts its own Docker and Kubernetes with their data in /tmp.
     container: {image: "debian:12", options: --privileged --init --volume /tmp}
     steps:

@@ -5,7 +5,7 @@ permissions: {contents: read}
 jobs:
   gate:
     runs-on: ubuntu-latest
-    timeout-minutes: 56 # twice the slowest time in tests/README.md
+    timeout-minutes: 56 # twice the slowest time in common/manual/contributing/tests.md
     strategy:
       matrix: {python: ["3.11", "3.14"]}
     steps:

@@ -50,7 +50,10 @@ class ServiceUtility(ManagementUtility):
 
     def fetch_command(self, subcommand: str) -> BaseCommand:
         if subcommand == "test":
-            sys.exit("The tests use pytest. Run `make test` in the root of the repository, or see tests/README.md.")
+            sys.exit(
+                "The tests use pytest. Run `make test` in the root of the repository, "
+                "or see common/manual/contributing/tests.md."
+            )
         if subcommand in _SQL_COMMANDS:
             sys.exit(
                 f"{subcommand} needs an SQL database, but W2Meet stores its data in Redis. To copy the users, run "

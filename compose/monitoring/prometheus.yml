@@ -1,4 +1,5 @@
-# Prometheus configuration for Compose. README.md explains how to start it, and what the alerts mean.
+# Prometheus configuration for Compose.
+# common/manual/operating/monitoring.md explains how to start it, and what the alerts mean.
 global: {scrape_interval: 15s}
 rule_files: [alerts.yml]
 scrape_configs:

@@ -18,7 +18,7 @@ PUBLIC_PATHS = {
     *(
         prefix + path
         for prefix in ("", "/availability", "/suggestions")
-        for path in ("/health", "/health/live", "/docs", "/schema", "/manual", "/manual/common")
+        for path in ("/health", "/health/live", "/docs", "/schema", "/manual", "/manual/guide/api")
     ),
     *("/login", "/login/callback", "/login/provider"),
     SECRET_PATH,

@@ -15,8 +15,8 @@ PAGES = [
     ("user-service", "/week/ann@example.org/calendars"),
     ("user-service", "/login"),
     ("user-service", "/manual"),
-    ("user-service", "/manual/compose"),
-    ("user-service", "/manual/compose/settings"),
+    ("user-service", "/manual/operating/running"),
+    ("user-service", "/manual/operating/settings"),
     ("suggestion-service", f"/find?{GROUP}&min_attendees=1&{WEEK}"),
     ("availability-service", f"/heatmap?{GROUP}&{WEEK}"),
 ]

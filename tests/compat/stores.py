@@ -1,8 +1,8 @@
 """Small stores that released versions wrote, and the responses of those versions.
 
 NAME.redis has the commands that fill an empty Redis, in the syntax of redis-cli: `redis-cli < NAME.redis` works too.
-NAME.json has the responses of the release by path. Both were written while that release was running: see "Make a
-release" in common/README.md.
+NAME.json has the responses of the release by path. Both were written while that release was running: see
+common/manual/contributing/releases.md.
 """
 
 import ast

@@ -1,4 +1,4 @@
-"""W2Meet behind nginx and Apache: with the lines of compose/README.md, TLS, and compressed JSON."""
+"""W2Meet behind nginx and Apache: with the lines of common/manual/operating/running.md, TLS, and compressed JSON."""
 
 from collections.abc import Callable, Iterator
 from datetime import date, timedelta

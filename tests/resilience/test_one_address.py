@@ -53,7 +53,7 @@ def paths_of(service: str) -> set[str]:
 @pytest.mark.parametrize("service", SERVICES)
 def test_each_path_leads_to_its_service(gateway: Gateway, service: str) -> None:
     package = package_name(service)
-    own = paths_of(service) | {f"/static/{package}/style.css", f"/manual/{package}"}
+    own = paths_of(service) | {f"/static/{package}/style.css"}
     if service != SERVICES[0]:
         own -= paths_of(SERVICES[0])  # those that all services have, such as /health and /login
 

@@ -12,7 +12,7 @@ from pathlib import Path
 from tests.support.containers import TIMEOUT_SECONDS
 from tests.support.servers import ROOT, eventually
 
-PAGE = ROOT / "user_service" / "store" / "README.md"
+PAGE = ROOT / "common/manual/operating/backups.md"
 
 
 @dataclass

@@ -11,10 +11,13 @@ import requests
 
 from tests.support.servers import ROOT
 
+MANUAL = ROOT / "common" / "manual"
+# The names of all pages but the index, such as `guide/users`.
+MANUAL_PAGES = {page.relative_to(MANUAL).with_suffix("").as_posix() for page in MANUAL.rglob("*.md")} - {"README"}
 PAGES = sorted(
     page.relative_to(ROOT)
-    for page in [*ROOT.glob("*.md"), *ROOT.glob(".github/*.md"), *ROOT.glob("[a-z]*/**/README.md")]
-    if "node_modules" not in page.parts
+    for pattern in ("*.md", ".github/*.md", "[a-z]*/README.md", "common/manual/**/*.md")
+    for page in ROOT.glob(pattern)
 )
 ANYTHING = "..."
 
@@ -110,7 +113,7 @@ def _matches(expected: Any, actual: Any) -> bool:
 
 def read_first_token_command(installation: str) -> str:
     """Return the manual's command that creates the first token with "Compose" or on "Kubernetes"."""
-    page = (ROOT / "user_service/access/README.md").read_text()
+    page = (ROOT / "common/manual/guide/access.md").read_text()
     (program,) = re.findall(f"^- {installation}: `(.*)`$", page, re.MULTILINE)
     (arguments,) = re.findall(r"w2meet user-service (create_token [^)]*)\)", page)
     return f"{program} {arguments}"
@@ -126,27 +129,29 @@ def find_anchors(page: Path) -> set[str]:
     """Return the anchors that a page has on GitHub: those of its headings, and those of `<a id="...">`."""
     text = re.sub(r"^```.*?^```$", "", page.read_text(), flags=re.MULTILINE | re.DOTALL)
     titles = re.findall(r"^#+ (.*)$", text, re.MULTILINE)
-    heading_anchors = {re.sub(r"[^\w\- ]", "", title.lower()).replace(" ", "-") for title in titles}
-    return heading_anchors | set(re.findall(r'<a id="([^"]+)">', text))
+    return {*map(to_anchor, titles), *re.findall(r'<a id="([^"]+)">', text)}
 
 
-def crawl_manual(*service_urls: str) -> dict[str, str]:
-    """Follow all links between the manuals of these services, and return the pages by their addresses."""
-    links = {f"{url}/manual" for url in service_urls}
+def to_anchor(heading: str) -> str:
+    return re.sub(r"[^\w\- ]", "", heading.lower()).replace(" ", "-")
+
+
+def crawl_manual(index_url: str) -> set[str]:
+    """Check every link between the pages of a served manual, and return the names of those that its index leads to."""
+    links = {index_url}
     pages: dict[str, str] = {}
     while missing := {link.partition("#")[0] for link in links} - pages.keys():
         for address in missing:
             response = requests.get(address, timeout=30)
             assert response.status_code == 200, address
             pages[address] = response.text
-            hrefs = re.findall(r'href="([^"]*(?:/manual|#)[^"]*)"', response.text)
-            targets = {urljoin(address, link) for link in hrefs if link != "#main"}
-            links |= {link for link in targets if link.startswith(service_urls)}
+            targets = {urljoin(address, href) for href in re.findall(r'<a href="([^"]+)"', response.text)}
+            links |= {link for link in targets if link.startswith(index_url)}
 
     for link in links:
         address, _, heading = link.partition("#")
         assert not heading or f' id="{heading}"' in pages[address], link
-    return pages
+    return {address.removeprefix(f"{index_url}/") for address in pages.keys() - {index_url}}
 
 
 OLDEST_PYTHON, NEWEST_PYTHON = map(int, re.findall(r"Python 3\.(\d+) to 3\.(\d+)", (ROOT / "README.md").read_text())[0])

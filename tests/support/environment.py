@@ -5,7 +5,7 @@ import re
 from pathlib import Path
 
 # test_documentation.py checks that this page lists every variable that W2Meet reads.
-SETTINGS_PAGE = Path(__file__).parents[2] / "compose" / "settings" / "README.md"
+SETTINGS_PAGE = Path(__file__).parents[2] / "common/manual/operating/settings.md"
 # Downloads may need it.
 KEPT_SETTINGS = {"REQUESTS_CA_BUNDLE"}
 # Settings of the libraries and programs that the tests start.

@@ -1,4 +1,4 @@
-"""nginx or Apache with the lines of compose/README.md, TLS, and compressed JSON. Apache caches `/users/cached...`."""
+"""nginx or Apache with the lines of the manual, TLS, and compressed JSON. Apache caches `/users/cached...`."""
 
 import re
 from pathlib import Path
@@ -9,7 +9,7 @@ from tests.support.certificates import create_server_context
 from tests.support.servers import HOST, ROOT, Server, free_port
 
 NAME = "meet.example.org"
-MANUAL = (ROOT / "compose" / "README.md").read_text()
+MANUAL = (ROOT / "common/manual/operating/running.md").read_text()
 COMMANDS = {"nginx": ["-c"], "apache2": ["-D", "FOREGROUND", "-f"]}
 AROUND = {
     "nginx": """

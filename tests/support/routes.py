@@ -20,7 +20,7 @@ EXAMPLES = {
     "event_id": "7k3m9q2x4p8r5t6w",
     "booking_id": "interview-4711",
     "kind": "google",
-    "folder": "common",
+    "page": "guide/api",
 }
 METHODS = ("GET", "HEAD", "OPTIONS", "POST", "PUT", "PATCH", "DELETE", "TRACE", "PROPFIND")
 

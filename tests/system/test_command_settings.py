@@ -37,7 +37,7 @@ def get_command_environment(**own: str) -> dict[str, str]:
 
 
 def test_every_setting_of_a_service_is_shared() -> None:
-    manual = (ROOT / "compose" / "settings" / "README.md").read_text()
+    manual = (ROOT / "common/manual/operating/settings.md").read_text()
     service_settings = manual[: manual.index("## Only in containers")]
     documented = set(re.findall(r"^\| `([A-Z0-9_]+)` \|", service_settings, re.MULTILINE))
 

@@ -13,7 +13,7 @@ from tests.support.containers import FILE, Compose
 from tests.support.containers import SETTINGS as READ
 from tests.support.servers import ROOT
 
-MANUAL = (ROOT / "compose" / "settings" / "README.md").read_text()
+MANUAL = (ROOT / "common/manual/operating/settings.md").read_text()
 LISTED = set(re.findall(r"`([A-Z][A-Z0-9_]+)`", "".join(re.findall(r"^\| (`.+?`) \|", MANUAL, re.MULTILINE))))
 # Images set the first two. Shells set the others for other programs, so Compose must not reject them.
 IGNORED = {"PORT", "STATIC_ROOT", "PYTHON", "XDG_DATA_HOME"}
@@ -21,7 +21,7 @@ REJECTED = {"DATA_DIR", "REDIS_PORT"}
 
 
 def test_creating_the_settings_file_again_keeps_its_key(tmp_path: Path) -> None:
-    (line,) = re.findall(r".*> compose/\.env.*", (ROOT / "compose" / "README.md").read_text())
+    (line,) = re.findall(r".*> compose/\.env.*", (ROOT / "common/manual/operating/running.md").read_text())
     folder = tmp_path / "compose"
     folder.mkdir()
     shutil.copy(ROOT / "compose" / ".env.example", folder)

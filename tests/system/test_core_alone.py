@@ -16,7 +16,7 @@ import requests
 
 from compose.launcher import config
 from tests.support.commands import command
-from tests.support.documentation import crawl_manual
+from tests.support.documentation import MANUAL_PAGES, crawl_manual
 from tests.support.problems import assert_problem
 from tests.support.servers import ROOT, Service
 
@@ -136,8 +136,8 @@ def test_pages_link_to_no_optional_app(core: Core, path: str) -> None:
         assert not any(f'href="{url}{link}"' in page.text or f'href="{link}"' in page.text for link in OPTIONAL_PATHS)
 
 
-def test_manual_has_no_page_about_an_optional_app(core: Core) -> None:
-    assert not any("/contrib/" in address for address in crawl_manual(*core.urls.values()))
+def test_manual_is_complete(core: Core) -> None:
+    assert crawl_manual(f"{core.urls['user-service']}/manual") == MANUAL_PAGES
 
 
 @pytest.mark.parametrize("service", [config.package_name(name) for name in config.SERVICES])

@@ -1,4 +1,4 @@
-"""The READMEs are correct: their commands print the given output, their links work, their tables are complete."""
+"""The documentation is correct: its commands print the given output, its links work, its tables are complete."""
 
 import os
 import re
@@ -13,6 +13,8 @@ import redis
 
 from compose.launcher.config import REDIS, REDIS_PORT, SERVICES, env_name
 from tests.support.documentation import (
+    MANUAL,
+    MANUAL_PAGES,
     PAGES,
     Step,
     describe_difference,
@@ -20,6 +22,7 @@ from tests.support.documentation import (
     find_links,
     has_restart,
     parse_session,
+    to_anchor,
 )
 from tests.support.environment import SETTINGS_PAGE
 from tests.support.servers import ROOT, System
@@ -121,8 +124,50 @@ def test_links_lead_to_existing_files_and_headings(page: Path) -> None:
             assert heading in find_anchors(target / "README.md" if target.is_dir() else target), f"{path}#{heading}"
 
 
+def test_index_lists_each_page_once_and_in_its_part() -> None:
+    parts = re.split(r"^## .*$", (MANUAL / "README.md").read_text(), flags=re.MULTILINE)[1:]
+    listed = [re.findall(r"^- \[.+?\]\((.+?)\.md\): ", part, re.MULTILINE) for part in parts]
+
+    assert [sorted(pages) for pages in listed] == [
+        sorted(page for page in MANUAL_PAGES if page.startswith(f"{folder}/"))
+        for folder in ("guide", "apps", "operating", "reference", "contributing")
+    ]
+
+
+def test_pages_and_headings_that_messages_and_comments_name_exist() -> None:
+    mentions = {(file, *mention) for file in list_sources() for mention in find_mentions(file.read_text())}
+    dead = {
+        f"{file.relative_to(ROOT)}: {page}#{anchor}"
+        for file, page, anchor in mentions
+        if not (ROOT / page).is_file() or (anchor and anchor not in find_anchors(ROOT / page))
+    }
+
+    assert {"alerts.yml", ".env.example", "checks.py", "login.html", "redis-data"} < {
+        file.name for file, *_ in mentions
+    }
+    assert dead == set()
+
+
+def list_sources() -> list[Path]:
+    """Return the files, other than pages and tests, that can refer a reader to a page."""
+    patterns = ("Makefile", ".ci/*", ".github/*/*", "compose/**/*", "common/**/*", "*_service/**/*")
+    suffixes = {"", ".cfg", ".env", ".example", ".html", ".js", ".py", ".txt", ".yaml", ".yml"}
+    files = [file for pattern in patterns for file in ROOT.glob(pattern)]
+    return [file for file in files if file.suffix in suffixes and file.is_file() and file.name != ".DS_Store"]
+
+
+def find_mentions(text: str) -> list[tuple[str, str]]:
+    """Return the file and the anchor of each page that a text names, by its path or by its URL."""
+    paths = re.findall(r'(?:"([^"\n]+)" in )?([\w./-]+/[\w-]+\.md)\b(?:#([\w-]+))?', text)
+    urls = re.findall(r'(?:(?<!common)/manual/|"manual-page" ")(\w+/[\w-]+)(?:#([\w-]+))?', text)
+    return [
+        *((path, anchor or to_anchor(heading)) for heading, path, anchor in paths),
+        *((f"common/manual/{name}.md", anchor) for name, anchor in urls),
+    ]
+
+
 def test_modules_that_the_contributors_guide_names_exist() -> None:
-    guide = "".join((ROOT / folder / "README.md").read_text() for folder in ("common", "common/frameworks"))
+    guide = "".join(page.read_text() for page in MANUAL.glob("contributing/*.md"))
     named = set(re.findall(r"`([\w/]+\.py)`", guide))
     modules = [file.as_posix() for pattern in [*CODE, "tests/**/*.py"] for file in ROOT.glob(pattern)]
 

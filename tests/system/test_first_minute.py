@@ -42,7 +42,7 @@ def seed_demo(system: System) -> None:
 @pytest.fixture(scope="module")
 def demo_users(running: System) -> None:
     with redis.Redis.from_url(running.redis_url) as connection:
-        connection.flushdb()  # the examples of the READMEs store other users with these emails
+        connection.flushdb()  # the examples of the manual store other users with these emails
     seed_demo(running)
 
 
@@ -61,7 +61,7 @@ def test_command_for_containers_is_that_of_the_manual(running: System) -> None:
     _, command = find_commands(browse(running.suggestions).text)
 
     assert command.startswith("docker compose ")
-    assert command in (ROOT / "compose" / "README.md").read_text()
+    assert command in (ROOT / "common/manual/operating/running.md").read_text()
 
 
 @pytest.mark.parametrize("service", SERVICES)

@@ -27,7 +27,7 @@ from tests.support.stub_server import StubServer, respond_with
 
 pytestmark = pytest.mark.long
 
-PAGE = ROOT / "common/api/clients/README.md"
+PAGE = ROOT / "common/manual/guide/clients.md"
 EXAMPLE_URL = "http://localhost:8003"
 # The programs in `clients`, by the heading of their section in the manual.
 PROGRAMS = {

@@ -1,4 +1,4 @@
-"""An operator follows compose/README.md in a new checkout, and changes only compose/.env."""
+"""An operator follows common/manual/operating/running.md in a new checkout, and changes only compose/.env."""
 
 import json
 import os
@@ -98,7 +98,7 @@ def test_system_goes_live_by_the_manual(checkout: Checkout, tmp_path: Path) -> N
         assert proxy.request("POST", "/events", json=poll).json()["url"].startswith(f"{SITE}/event/")
         for path in ("/metrics", "/availability/metrics", "/suggestions/metrics", "/suggestions/%2e%2e%2fmetrics"):
             assert proxy.request("GET", path).status_code == 404
-        assert proxy.request("GET", "/manual/suggestion_service").status_code == 200
+        assert proxy.request("GET", "/suggestions/manual/operating/running").status_code == 200
 
         users = proxy.request("GET", "/users").text
         assert "kim@example.org" in users

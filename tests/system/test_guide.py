@@ -17,7 +17,8 @@ _FILE_AND_CODE = re.compile(r"^\d\. [^\n]*`(\S+\.py)`.*?```python\n(.*?) *```", 
 
 def parse_recipe(heading: str) -> dict[str, str]:
     """Return the code of each step, by the file that the step names."""
-    section = (ROOT / "common/README.md").read_text().partition(f"\n## {heading}\n")[2].partition("\n## ")[0]
+    page = (ROOT / "common/manual/contributing/adding.md").read_text()
+    section = page.partition(f"\n## {heading}\n")[2].partition("\n## ")[0]
     return {file: dedent(code) for file, code in _FILE_AND_CODE.findall(section)}
 
 

@@ -15,7 +15,7 @@ from tests.support.servers import HOST, ROOT, Service, eventually, free_port
 pytestmark = pytest.mark.long
 
 OLDEST_KUBERNETES = "1.30"
-GUIDE = ROOT / "compose" / "kubernetes" / "README.md"
+GUIDE = ROOT / "common/manual/operating/kubernetes.md"
 SECRETS = {
     "REDIS_PASSWORD": "a secret of its own",
     "REDIS_URL": f"redis+sentinel://w2meet:a-secret-of-its-own@{HOST}:{free_port()}/meet",

@@ -138,6 +138,6 @@ def test_alerts_fire_on_small_systems(programs: Path, case: str, tmp_path: Path)
 
 def test_manual_explains_every_alert() -> None:
     rules = yaml.safe_load((FOLDER / "alerts.yml").read_text())["groups"][0]["rules"]
-    manual = (FOLDER / "README.md").read_text()
+    manual = (ROOT / "common/manual/operating/monitoring.md").read_text()
 
     assert all(f"| `{rule['alert']}` |" in manual for rule in rules)

@@ -115,8 +115,6 @@ def test_notifications_without_bookings(serve):
 def test_pages_without_bulk(serve):
     with serve("openid,calendars,events,bookings,notifications,pages") as url:
         assert "Ann" in send("GET", f"{url}/week/{ANN}").text
-        send("GET", f"{url}/manual/user_service/contrib/events")
-        send("GET", f"{url}/manual/user_service/contrib/bulk", status=404)
 
 
 @pytest.mark.parametrize("service", ["user_service", "availability_service", "suggestion_service"])

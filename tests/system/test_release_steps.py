@@ -1,4 +1,4 @@
-"""No step of "Make a release" in common/README.md has been forgotten."""
+"""No step of common/manual/contributing/releases.md has been forgotten."""
 
 import re
 
@@ -35,12 +35,13 @@ def test_images_and_manual_name_this_version():
     images = yaml.safe_load(read("compose/kubernetes/example/kustomization.yaml"))["images"]
 
     assert {image["newTag"] for image in images if image["name"] != "redis"} == {__version__}, "See step 5."
-    assert re.findall(r":(\S+) --push", read("compose/kubernetes/README.md")) == [__version__] * 2, "See step 5."
+    page = read("common/manual/operating/kubernetes.md")
+    assert re.findall(r":(\S+) --push", page) == [__version__] * 2, "See step 5."
 
 
 def test_upgrade_guide_leads_from_the_previous_release_and_back():
     (new, _), (previous, commit), *_ = list_releases()
-    guide = read("compose/upgrading/README.md")
+    guide = read("common/manual/operating/upgrading.md")
     phrases = [
         f"| from {previous} or older to {new} |",
         f"| from {new} back to {previous} |",

@@ -23,7 +23,6 @@ def server(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Service]:
     service.code = tmp_path_factory.mktemp("code")
     for package in ("common", "suggestion_service"):
         shutil.copytree(ROOT / package, service.code / package)
-    shutil.copy(ROOT / "README.md", service.code)
     with service:
         yield service
 
@@ -56,7 +55,7 @@ def save(server: Service, file: Path, content: bytes, *, until: Callable[[], boo
         ("common/web/static/common/base.css", "/manual"),
         ("common/web/static/common/docs.js", "/static/common/docs.js"),
         ("common/web/static/common/new.js", "/static/common/new.js"),
-        ("suggestion_service/README.md", "/manual/suggestion_service"),
+        ("common/manual/guide/suggestions.md", "/manual/guide/suggestions"),
     ],
 )
 def test_edited_file_is_served(server: Service, name: str, path: str) -> None:

@@ -1,4 +1,4 @@
-"""Lets browsers tell the versions of a form apart. See "A form on a page" in common/README.md."""
+"""Lets browsers tell the versions of a form apart. See "A form on a page" in common/manual/contributing/adding.md."""
 
 import hashlib
 from dataclasses import dataclass

@@ -1,5 +1,5 @@
 # Terminates TLS, and routes to the gateway port that serves all three services. Your overlay sets the host.
-# "Proxies" in compose/README.md lists the sizes of requests and responses that the controller must accept.
+# "Proxies" in common/manual/operating/running.md lists the sizes of requests and responses that the controller must accept.
 # To give the other two services their own hosts, route to the ports `availability` and `suggestion`.
 apiVersion: networking.k8s.io/v1
 kind: Ingress

@@ -1,4 +1,4 @@
-# An installation of W2Meet. Edit only the copy in compose/kubernetes/local, as ../README.md explains.
+# An installation of W2Meet. Edit only the copy in compose/kubernetes/local: see common/manual/operating/kubernetes.md.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: w2meet
@@ -14,7 +14,7 @@ images:
   - {name: registry.example.org/w2meet/gateway, newName: REGISTRY/gateway, newTag: "2.0"}
   - {name: redis, newTag: 7-alpine}
 
-# Add your settings (compose/settings/README.md), except secrets. The files ../base/*.env have the defaults.
+# Add your settings (common/manual/operating/settings.md), except secrets. The files ../base/*.env have the defaults.
 configMapGenerator:
   - name: settings  # for all three services and the worker
     behavior: merge

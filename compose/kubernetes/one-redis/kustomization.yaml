@@ -1,4 +1,5 @@
-# The whole system with a single Redis in the cluster. It has placeholders, so apply ../local instead: see ../README.md.
+# The whole system with a single Redis in the cluster.
+# It has placeholders, so apply ../local instead: see common/manual/operating/kubernetes.md.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: w2meet

@@ -1,5 +1,5 @@
 # The whole system with a Redis Cluster, or a Redis with Sentinels, that runs elsewhere.
-# It has placeholders, so apply ../local instead: see ../README.md.
+# It has placeholders, so apply ../local instead: see common/manual/operating/kubernetes.md.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: w2meet
@@ -8,7 +8,7 @@ resources:
   - redis-network.yaml
 labels:
   - pairs: {app.kubernetes.io/part-of: w2meet}
-# How many replicas must confirm a write before it is acknowledged. See user_service/store/README.md.
+# How many replicas must confirm a write before it is acknowledged. See common/manual/operating/backups.md.
 configMapGenerator:
   - {name: user-service, behavior: merge, literals: [REDIS_REPLICAS=1]}
 # REDIS_URL includes the user and password: redis+sentinel://user:password@host:26379,host2:26379/service or

@@ -1,4 +1,4 @@
-"""The table "Who sees what" in the access README holds for every caller and every endpoint."""
+"""The table "Who sees what" in the manual holds for every caller and every endpoint."""
 
 import re
 from collections.abc import Iterator
@@ -51,7 +51,7 @@ class Caller(NamedTuple):
 
 def parse_table() -> Iterator[Row]:
     """Return the rows of the table, one for each endpoint."""
-    page = (SOURCE / "user_service/access/README.md").read_text()
+    page = (SOURCE / "common/manual/guide/access.md").read_text()
     lines = page.partition("## Who sees what")[2].partition("\n## ")[0].splitlines()
     for line in [line for line in lines if line.startswith("|")][2:]:
         _, _, who, where, _ = line.split("|")
@@ -75,7 +75,7 @@ def others(api_request: APIRequest, ann: str, bob: str, root: str) -> dict[str, 
     meeting = {"title": "Talk", "attendees": [BOB], "start": "2030-01-07T09:00:00Z", "end": "2030-01-07T10:00:00Z"}
     assert api_request("PUT", "/bookings/talk", root, meeting).status_code == 201
     token_id = api_request("GET", "/tokens", bob).json()["results"][0]["id"]
-    records = {"email": BOB, "name": BOB, "calendar": "work", "token": token_id, "folder": "common", "booking": "talk"}
+    records = {"email": BOB, "name": BOB, "calendar": "work", "token": token_id, "page": "guide/api", "booking": "talk"}
     return records | {
         "date": "2030-02-01",
         "event": event["id"],

@@ -98,7 +98,7 @@ EXCEPTIONS = {
 def test_parameter_is_added_everywhere(
     client: APIClient, examples: Query, name: str, check: Callable[[APIClient, Query, str], bool]
 ) -> None:
-    assert name in examples, f"Add a value for `{name}` to the fixture `examples`, and see common/README.md."
+    assert name in examples, f"Add a value for `{name}` to the fixture `examples`, and see the manual."
 
     has_passed = check(client, examples, name)
 

@@ -21,7 +21,7 @@ LAYOUT = (
 CLOCK = "If the workbook's times are on the 24-hour clock, so that 1:00 is at night, pass --24-hour."
 ABSENCES = (
     "This seems to be a list of absences, which this command does not store. Follow the recipe Absences in "
-    "common/api/recipes/README.md. To create or update its people as users instead, pass --email-column."
+    "common/manual/guide/recipes.md. To create or update its people as users instead, pass --email-column."
 )
 LOST_DAY = (
     "The hours in column {number}, {header!r}, would be lost. Give it a header such as Tuesday or Mon end. "

@@ -10,7 +10,7 @@ from user_service.contrib.bulk.readers.columns import Column
 from user_service.contrib.bulk.readers.values import can_parse, extract_emails, is_usual
 from user_service.ical.tzid import resolve_user_timezone
 
-# The README prints this list. It matches a whole header, without its spaces.
+# The manual prints this list. It matches a whole header, without its spaces.
 _HEADER = re.compile("(?:your)?timezone|tz|timezonesidkey|zeitzone|fuseauhoraire|zonahoraria")
 # Values that mean a time zone, even if they do not identify one. Countries and US states do not count.
 _LIKE_A_TIMEZONE = re.compile(

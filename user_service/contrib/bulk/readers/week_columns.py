@@ -8,7 +8,7 @@ from user_service.contrib.bulk.readers.columns import Column
 from user_service.contrib.bulk.readers.values import is_usual
 from user_service.contrib.bulk.readers.week_layouts import Times, WeekLayout
 
-# The README prints these lists. They match a whole header, without its weekdays and spaces.
+# The manual prints these lists. They match a whole header, without its weekdays and spaces.
 _FREE_TIME = re.compile(
     "(?:your)?(?:weekly)?availability|workinghours|intervals|verfugbarkeit|disponibilites?|disponibilidad"
 )
