@@ -17,7 +17,7 @@ _PROJECT_ROOT = Path(__file__).parents[1]
 
 @dataclass(frozen=True, slots=True)
 class OptionalApp:
-    """The folders of an optional app, and the names of the apps that it imports."""
+    """The folders of an optional app, and the names of the apps that it needs."""
 
     folders: tuple[str, ...]
     requires: tuple[str, ...] = ()
@@ -36,7 +36,8 @@ OPTIONAL_APPS = {
     "openid": OptionalApp(("user_service/contrib/openid",)),
     "calendars": OptionalApp(("user_service/contrib/calendars",)),
     "bulk": OptionalApp(("user_service/contrib/bulk",), requires=("calendars",)),
-    "events": OptionalApp(("user_service/contrib/events",), requires=("calendars",)),
+    # `meetings` has no name of its own: all apps that use it require `events`, whose commands administer its records.
+    "events": OptionalApp(("user_service/contrib/events", "user_service/contrib/meetings"), requires=("calendars",)),
     "bookings": OptionalApp(("user_service/contrib/bookings",), requires=("events",)),
     "notifications": OptionalApp(("user_service/contrib/notifications",), requires=("events",)),
     "pages": OptionalApp(

@@ -65,11 +65,11 @@ def store(count: int) -> None:
     import django  # noqa: PLC0415  the settings come from the environment
 
     django.setup()
-    from user_service.contrib.events.permissions import Credentials  # noqa: PLC0415
     from user_service.contrib.events.serializers.events import EventCreateSerializer  # noqa: PLC0415
     from user_service.contrib.events.serializers.participants import ResponseInputSerializer  # noqa: PLC0415
     from user_service.contrib.events.services.events import create_event  # noqa: PLC0415
     from user_service.contrib.events.services.participants import save_response  # noqa: PLC0415
+    from user_service.contrib.meetings.permissions import Credentials  # noqa: PLC0415
 
     rng = random.Random(0)
     event = EventCreateSerializer(data=EVENT)

@@ -45,9 +45,9 @@ def main() -> None:
     from user_service.contrib.calendars import store as calendar_store  # noqa: PLC0415  needs Django
     from user_service.contrib.calendars.models import RESERVATIONS_CALENDAR, Calendar, TentativePolicy  # noqa: PLC0415
     from user_service.contrib.calendars.services import save_busy_times  # noqa: PLC0415
-    from user_service.contrib.events.identifiers import NO_KEY, derive_booking_event_id  # noqa: PLC0415
-    from user_service.contrib.events.models import ApiBooking, Event, EventAggregate, Participant  # noqa: PLC0415
-    from user_service.contrib.events.store.hashes import build_save_commands, diff_fields  # noqa: PLC0415
+    from user_service.contrib.meetings.identifiers import NO_KEY, derive_booking_event_id  # noqa: PLC0415
+    from user_service.contrib.meetings.models import ApiBooking, Event, EventAggregate, Participant  # noqa: PLC0415
+    from user_service.contrib.meetings.store.hashes import build_save_commands, diff_fields  # noqa: PLC0415
     from user_service.store import users  # noqa: PLC0415
     from user_service.store.connection import run_all  # noqa: PLC0415
 

@@ -15,8 +15,8 @@ from tests.support.commands import run
 from tests.support.releases import PREVIOUS_RELEASE
 from tests.support.servers import Redis, Service, eventually
 from tests.support.worker import Worker
-from user_service.contrib.events.models import ApiBooking, PageBooking, Participant, Poll
-from user_service.contrib.events.store.codec import decode_event, encode_event
+from user_service.contrib.meetings.models import ApiBooking, PageBooking, Participant, Poll
+from user_service.contrib.meetings.store.codec import decode_event, encode_event
 from user_service.contrib.notifications import codec
 from user_service.contrib.notifications.models import NotificationKey, NotificationKind
 

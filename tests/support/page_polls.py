@@ -8,11 +8,11 @@ from django.utils.html import strip_tags
 
 from tests.support.access import auth_headers
 from tests.support.pages import read_form, read_markup
-from user_service.contrib.events import store
-from user_service.contrib.events.identifiers import hash_key
-from user_service.contrib.events.models import ResponseInput
-from user_service.contrib.events.permissions import Credentials
 from user_service.contrib.events.services.participants import Holder, save_edited_response, save_response
+from user_service.contrib.meetings import store
+from user_service.contrib.meetings.identifiers import hash_key
+from user_service.contrib.meetings.models import ResponseInput
+from user_service.contrib.meetings.permissions import Credentials
 from user_service.contrib.pages.cookies import KEY_COOKIES
 
 BEN, CLEO = "b" * 24, "c" * 24

@@ -9,7 +9,7 @@ from common.domain.recurrence import FREQUENCIES
 from suggestion_service.serializers import ALIGNMENTS
 from user_service.access.models import Scope
 from user_service.contrib.calendars.models import OAUTH_KINDS, CalendarKind, CalendarState
-from user_service.contrib.events.permissions import RateLimit
+from user_service.contrib.meetings.permissions import RateLimit
 from user_service.models import SharingRule
 
 VALUES_BY_TABLE: dict[str, Iterable[str]] = {
@@ -21,8 +21,8 @@ VALUES_BY_TABLE: dict[str, Iterable[str]] = {
     "user_service.contrib.calendars.sandbox.clients.oauth.PROVIDER_NAMES": OAUTH_KINDS,
     "user_service.contrib.calendars.serializers._FIELDS_BY_KIND": set(CalendarKind) - {CalendarKind.UPLOAD},
     "user_service.contrib.calendars.sync.SYNC_FUNCTIONS": set(CalendarKind) - {CalendarKind.BUSY},
-    "user_service.contrib.events.formatting._SERIES_FORMATS": FREQUENCIES,
-    "user_service.contrib.events.permissions.REQUESTS_PER_MINUTE": RateLimit,
+    "user_service.contrib.meetings.formatting._SERIES_FORMATS": FREQUENCIES,
+    "user_service.contrib.meetings.permissions.REQUESTS_PER_MINUTE": RateLimit,
     "user_service.contrib.pages.context.calendars._SOURCE_LABELS": CalendarKind,
     "user_service.contrib.pages.context.calendars._STATUS_LABELS": CalendarState,
     "user_service.contrib.pages.context.summary.REPEAT_LABELS": FREQUENCIES,

@@ -5,13 +5,13 @@ from collections.abc import Sequence
 from icalendar import Calendar
 
 from common import ical
-from user_service.contrib.events.ical import (
+from user_service.contrib.meetings.ical import (
     add_subscription_properties,
     build_meeting,
     build_meeting_calendar,
     build_meetings,
 )
-from user_service.contrib.events.models import Event, EventAggregate
+from user_service.contrib.meetings.models import Event, EventAggregate
 
 
 def build_booking_uid(booking_id: str, event: Event) -> str:

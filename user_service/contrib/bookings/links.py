@@ -5,7 +5,7 @@ from urllib.parse import quote
 from django.http import HttpRequest
 
 from common import ical
-from user_service.contrib.events.links import build_public_url
+from user_service.contrib.meetings.links import build_public_url
 from user_service.models import User
 
 

@@ -9,8 +9,8 @@ from dataclasses import dataclass
 from datetime import date, datetime
 from typing import NamedTuple
 
-from user_service.contrib.events.models import Event, EventAggregate, Series, Slot
-from user_service.contrib.events.models.conflicts import Conflict
+from user_service.contrib.meetings.models import Event, EventAggregate, Series, Slot
+from user_service.contrib.meetings.models.conflict_reasons import Conflict
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -9,7 +9,7 @@ from common.domain.timezones import format_rfc3339
 from common.domain.window import Window
 from user_service.contrib.bookings.models import ListedBooking, ListedMeeting
 from user_service.contrib.bookings.serializers import BookingPageSerializer, MeetingPageSerializer
-from user_service.contrib.events.services.meetings import PositionedMeeting
+from user_service.contrib.meetings.services.agenda import PositionedMeeting
 from user_service.pagination import KeysetPagination, T
 
 

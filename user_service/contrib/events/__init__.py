@@ -1,1 +1,1 @@
-"""Events: scheduling polls, to which participants respond through a link, without an account."""
+"""Polls, and the API under /events. Participants answer through a link, without an account."""

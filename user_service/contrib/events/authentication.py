@@ -12,8 +12,8 @@ from common.api import authentication
 from common.api.views import check_preconditions
 from user_service.access.authentication import authenticate_token
 from user_service.access.models import ADMINISTRATOR, Caller
-from user_service.contrib.events.identifiers import is_key
-from user_service.contrib.events.permissions import Credentials
+from user_service.contrib.meetings.identifiers import is_key
+from user_service.contrib.meetings.permissions import Credentials
 
 
 class EventAuthentication(authentication.BearerAuthentication):

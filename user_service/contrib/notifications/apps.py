@@ -7,7 +7,7 @@ from django.conf import settings
 from django.core.checks import register
 
 from user_service import signals
-from user_service.contrib.events.signals import (
+from user_service.contrib.meetings.signals import (
     event_sections_requested,
     event_updating,
     event_users_changing,

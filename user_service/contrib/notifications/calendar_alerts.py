@@ -24,7 +24,7 @@ from user_service.audit import identify_user
 from user_service.contrib.calendars import alerts, store
 from user_service.contrib.calendars.coverage import compute_coverage
 from user_service.contrib.calendars.models import Alert, AlertState, Calendar
-from user_service.contrib.events.links import build_public_url
+from user_service.contrib.meetings.links import build_public_url
 from user_service.contrib.notifications import clients, emails
 from user_service.contrib.notifications.content import Content
 from user_service.contrib.notifications.models import Link

@@ -6,7 +6,7 @@ from typing import TypeVar
 
 from common.clock import current_minute
 from common.domain.timezones import get_day_bounds, get_timezone, to_local
-from user_service.contrib.events.models import Event, Slot, move_slot, round_to_day
+from user_service.contrib.meetings.models import Event, Slot, move_slot, round_to_day
 from user_service.contrib.notifications.models import Invitation, MeetingDetails, NotificationKey
 
 _Logged = TypeVar("_Logged", Invitation, MeetingDetails)

@@ -9,11 +9,11 @@ from django.http import HttpRequest
 from common.contrib.pages.cookies import get_visitor_email
 from user_service.access.authentication import get_optional_caller
 from user_service.access.models import ADMINISTRATOR, Caller
-from user_service.contrib.events import store as event_store
 from user_service.contrib.events.authentication import get_client_address
-from user_service.contrib.events.identifiers import KEY_LENGTH, normalize_name
-from user_service.contrib.events.models import EventAggregate
-from user_service.contrib.events.permissions import Credentials
+from user_service.contrib.meetings import store as event_store
+from user_service.contrib.meetings.identifiers import KEY_LENGTH, normalize_name
+from user_service.contrib.meetings.models import EventAggregate
+from user_service.contrib.meetings.permissions import Credentials
 from user_service.contrib.pages import cookies
 
 # A key follows a "#", which email clients may have URL-encoded once or several times.

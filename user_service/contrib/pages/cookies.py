@@ -8,7 +8,7 @@ from itertools import islice
 from django.http import HttpRequest, HttpResponse
 
 from user_service.access.models import Caller
-from user_service.contrib.events.identifiers import hash_key, is_key
+from user_service.contrib.meetings.identifiers import hash_key, is_key
 from user_service.contrib.pages.paths import event_path
 
 KEY_COOKIE = "w2meet_event"  # the active key, of the organizer or of a participant

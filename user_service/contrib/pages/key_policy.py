@@ -15,9 +15,9 @@ from django.conf import settings
 from django.http import HttpRequest, HttpResponse
 
 from user_service.access.models import Caller, Scope
-from user_service.contrib.events.identifiers import build_keyless_digest, generate_key, hash_key
-from user_service.contrib.events.models import CanceledMeeting, Event, Participant
-from user_service.contrib.events.permissions import Credentials
+from user_service.contrib.meetings.identifiers import build_keyless_digest, generate_key, hash_key
+from user_service.contrib.meetings.models import CanceledMeeting, Event, Participant
+from user_service.contrib.meetings.permissions import Credentials
 from user_service.contrib.pages import cookies
 
 

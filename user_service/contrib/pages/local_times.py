@@ -9,7 +9,7 @@ from rest_framework.exceptions import ValidationError
 from common.contrib.pages.cookies import get_visitor_timezone
 from common.domain import timezones
 from common.domain.timezones import DAY, from_local, get_day_bounds, to_local
-from user_service.contrib.events.models import Event
+from user_service.contrib.meetings.models import Event
 from user_service.contrib.pages import cookies
 from user_service.fields import DateField
 

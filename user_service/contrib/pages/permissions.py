@@ -9,7 +9,7 @@ from common.api.exceptions import DeniedForEveryAccount
 from user_service.access.models import Scope
 from user_service.access.permissions import get_caller
 from user_service.access.services.scopes import require_any_scope
-from user_service.contrib.events.models import Event
+from user_service.contrib.meetings.models import Event
 from user_service.contrib.pages.authentication import get_credentials
 from user_service.contrib.pages.key_policy import has_login
 

@@ -9,8 +9,8 @@ from common.api.fields import EmailField, EmailListField, TimeZoneField
 from common.api.serializers import StrictSerializer
 from common.contrib.pages.queries import MAX_QUERY_STRING_LENGTH
 from user_service.contrib.bookings.serializers import BookingInputSerializer
-from user_service.contrib.events.fields import NewNameField
-from user_service.contrib.events.models import MAX_PARTICIPANTS
+from user_service.contrib.meetings.fields import NewNameField
+from user_service.contrib.meetings.models import MAX_PARTICIPANTS
 
 
 class EmailSerializer(StrictSerializer):

@@ -12,8 +12,8 @@ from tests.support.pages import read_form
 from tests.support.problems import assert_problem
 from tests.support.servers import Service
 from user_service.access.models import Scope
-from user_service.contrib.events.models import MAX_PARTICIPANTS
-from user_service.contrib.events.permissions import REQUESTS_PER_MINUTE, RateLimit
+from user_service.contrib.meetings.models import MAX_PARTICIPANTS
+from user_service.contrib.meetings.permissions import REQUESTS_PER_MINUTE, RateLimit
 
 LUNCH = {
     "title": "Team lunch",

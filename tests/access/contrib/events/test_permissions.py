@@ -15,10 +15,13 @@ from tests.support.reference_model import minute
 from user_service.access.models import DEFAULT_SCOPES, Caller
 from user_service.contrib.bookings.exceptions import UnknownBooking
 from user_service.contrib.bookings.services import get_booking_to_ignore, get_feed_bookings
-from user_service.contrib.events import store
-from user_service.contrib.events.exceptions import KeyRequired, OrganizerCannotDecline, UnknownParticipant
-from user_service.contrib.events.identifiers import NO_KEY, REVOKED_KEY, hash_key
-from user_service.contrib.events.models import (
+from user_service.contrib.events.serializers.participants import ParticipantSerializer
+from user_service.contrib.events.services.events import delete_event
+from user_service.contrib.events.services.scheduling import build_rescheduled
+from user_service.contrib.meetings import store
+from user_service.contrib.meetings.exceptions import KeyRequired, OrganizerCannotDecline, UnknownParticipant
+from user_service.contrib.meetings.identifiers import NO_KEY, REVOKED_KEY, hash_key
+from user_service.contrib.meetings.models import (
     ApiBooking,
     Event,
     EventAggregate,
@@ -30,23 +33,20 @@ from user_service.contrib.events.models import (
     Poll,
     Series,
 )
-from user_service.contrib.events.permissions import REQUESTS_PER_MINUTE, Credentials, RateLimit
-from user_service.contrib.events.serializers.participants import ParticipantSerializer
-from user_service.contrib.events.services.attendance import (
+from user_service.contrib.meetings.permissions import REQUESTS_PER_MINUTE, Credentials, RateLimit
+from user_service.contrib.meetings.services.agenda import get_contacts, get_user_meetings
+from user_service.contrib.meetings.services.availability import get_availability_by_user_id, get_conflicts
+from user_service.contrib.meetings.services.booking import get_reinvitable_participants
+from user_service.contrib.meetings.services.moved_dates import move_date
+from user_service.contrib.meetings.services.reserved_time import sync_reservations
+from user_service.contrib.meetings.services.rsvp import (
     check_can_decline,
     get_attendee_conflicts,
     set_absence,
     undo_decline,
 )
-from user_service.contrib.events.services.availability import get_availability_by_user_id, get_conflicts
-from user_service.contrib.events.services.booking import get_reinvitable_participants
-from user_service.contrib.events.services.events import delete_event
-from user_service.contrib.events.services.meetings import get_contacts, get_user_meetings
-from user_service.contrib.events.services.moves import move_date
-from user_service.contrib.events.services.reservations import sync_reservations
-from user_service.contrib.events.services.schedule import build_rescheduled
-from user_service.contrib.events.services.users import get_current_email
-from user_service.contrib.events.upgrades.detached_dates import get_original_series
+from user_service.contrib.meetings.services.user_changes import get_current_email
+from user_service.contrib.meetings.upgrades.detached_dates import get_original_series
 from user_service.contrib.notifications.services.deliveries import get_deliveries
 from user_service.contrib.notifications.services.roster import get_roster
 from user_service.contrib.notifications.services.subscriptions import subscribe, unsubscribe

@@ -12,9 +12,9 @@ from tests.support.problems import assert_problem
 from tests.support.servers import Service
 from user_service.access.authentication import authenticate_token
 from user_service.access.services.tokens import start_session
-from user_service.contrib.events import store as event_store
-from user_service.contrib.events.identifiers import generate_key
-from user_service.contrib.events.permissions import Credentials
+from user_service.contrib.meetings import store as event_store
+from user_service.contrib.meetings.identifiers import generate_key
+from user_service.contrib.meetings.permissions import Credentials
 from user_service.store import keys
 
 LUNCH = {"title": "Lunch", "timezone": "UTC", "dates": ["2030-01-07"], "start": "10:00", "end": "11:00"}

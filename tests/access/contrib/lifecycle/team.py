@@ -19,11 +19,11 @@ from user_service.access.models import ALL_SCOPES, Caller
 from user_service.contrib.calendars import store as calendar_store
 from user_service.contrib.calendars.crypto import decrypt, encrypt
 from user_service.contrib.calendars.models import SyncState
-from user_service.contrib.events import store as event_store
-from user_service.contrib.events.identifiers import hash_key
-from user_service.contrib.events.permissions import Credentials
-from user_service.contrib.events.services import attendance
 from user_service.contrib.events.services.events import renew_organizer_key
+from user_service.contrib.meetings import store as event_store
+from user_service.contrib.meetings.identifiers import hash_key
+from user_service.contrib.meetings.permissions import Credentials
+from user_service.contrib.meetings.services import rsvp
 from user_service.contrib.openid.backends import authenticate_claims
 from user_service.contrib.openid.models import Claims
 from user_service.store import users
@@ -85,7 +85,7 @@ class Team:
     def decline_as_bob(self) -> None:
         self.send("DELETE", f"{self.declined}/people/{BOB_NAME}", token=self.bob)
         credentials = Credentials(notification_email=BOB)
-        attendance.set_absence(self.by_ann.rpartition("/")[2], BOB_NAME, date(2030, 1, 14), credentials, is_absent=True)
+        rsvp.set_absence(self.by_ann.rpartition("/")[2], BOB_NAME, date(2030, 1, 14), credentials, is_absent=True)
 
     def send(self, method: str, path: str, body: Any = None, token: str | None = None) -> Any:
         """Send a request that must succeed, by default as the administrator."""

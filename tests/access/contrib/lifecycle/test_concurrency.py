@@ -32,10 +32,10 @@ from user_service import signals
 from user_service.access.models import ALL_SCOPES
 from user_service.contrib.calendars import store as calendar_store
 from user_service.contrib.calendars.models import CalendarState
-from user_service.contrib.events.services.reservations import get_reserved_events
-from user_service.contrib.events.store import LEASE_SECONDS, get_stalled_event_ids
-from user_service.contrib.events.tasks import sync_stalled_reservations
 from user_service.contrib.lib import worker
+from user_service.contrib.meetings.services.reserved_time import get_reserved_events
+from user_service.contrib.meetings.store import LEASE_SECONDS, get_stalled_event_ids
+from user_service.contrib.meetings.tasks import sync_stalled_reservations
 from user_service.store import locks, users
 
 FIRST_HOUR = datetime(2030, 1, 7, tzinfo=UTC)

@@ -9,8 +9,8 @@ from tests.support.access import BOB
 from tests.support.commands import call
 from tests.support.crashes import Primaries
 from user_service.access.services.tokens import verify_token
-from user_service.contrib.events.permissions import Credentials
-from user_service.contrib.events.services.moves import move_date
+from user_service.contrib.meetings.permissions import Credentials
+from user_service.contrib.meetings.services.moved_dates import move_date
 
 START = (date(2030, 1, 15) - date(1970, 1, 1)).days * 24 * 60
 DECLINED_BY_BOB, ATTENDED_BY_BOB = date(2030, 1, 14), date(2030, 1, 21)

@@ -24,7 +24,7 @@ from tests.support.events import ALWAYS
 from tests.support.meeting_model import START, TIMEZONE
 from tests.support.pages import read_form
 from user_service.access.models import ALL_SCOPES
-from user_service.contrib.events.identifiers import hash_key
+from user_service.contrib.meetings.identifiers import hash_key
 from user_service.contrib.notifications import store as outbox
 from user_service.contrib.notifications import tasks
 from user_service.contrib.notifications.services import subscriptions

@@ -6,7 +6,7 @@ from django.test import Client
 from tests.access.contrib.meetings.moved_series import ALL, DAY, WEEKLY, get_api_path, get_attended
 from tests.access.contrib.meetings.office import local
 from tests.support.pages import BROWSER, read_raw_body
-from user_service.contrib.events import store
+from user_service.contrib.meetings import store
 
 
 @pytest.mark.parametrize(("method", "suffix"), [("PATCH", ""), ("PUT", "/slot"), ("PUT", f"_{DAY:%Y%m%d}/slot")])

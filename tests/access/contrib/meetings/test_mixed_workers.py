@@ -12,7 +12,7 @@ from tests.support.meeting_model import Meeting, Time
 from tests.support.releases import PREVIOUS_RELEASE, unpack_release
 from tests.support.servers import ROOT, eventually
 from tests.support.worker import Worker
-from user_service.contrib.events import store as event_store
+from user_service.contrib.meetings import store as event_store
 from user_service.contrib.notifications import store as outbox
 from user_service.contrib.notifications.services import subscriptions
 from user_service.contrib.notifications.tokens import Subscription

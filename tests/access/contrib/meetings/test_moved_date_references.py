@@ -19,7 +19,7 @@ from tests.access.contrib.meetings.moved_series import (
 from tests.access.contrib.meetings.office import local
 from tests.support import commands
 from tests.support.meeting_model import Time
-from user_service.contrib.events.audit import identify_event_id
+from user_service.contrib.meetings.audit import identify_event_id
 
 NEW_SLOT = WEEKLY.slot(1, WEDNESDAY)
 

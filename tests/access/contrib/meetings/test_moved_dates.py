@@ -26,8 +26,8 @@ from tests.support import commands
 from tests.support.meeting_model import FIRST_TIME, Time
 from tests.support.page_bookings import read_dates
 from tests.support.pages import read_markup
-from user_service.contrib.events import store
-from user_service.contrib.events.services.rescheduling import compute_search_dates
+from user_service.contrib.meetings import store
+from user_service.contrib.meetings.services.previews import compute_search_dates
 
 
 def get_subjects(office, name):

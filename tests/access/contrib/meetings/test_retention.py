@@ -10,7 +10,7 @@ from tests.support.meeting_model import TIMEZONE
 from tests.support.page_bookings import booking_url, read_dates, submit
 from tests.support.timezone_rules import use_rules
 from user_service.contrib.bookings.services import booking_event_id
-from user_service.contrib.events import store
+from user_service.contrib.meetings import store
 from user_service.store import keys
 
 FIRST, LAST = "2030-04-01", "2030-05-06"  # the first Mondays of their months

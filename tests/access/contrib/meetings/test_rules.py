@@ -13,9 +13,9 @@ from tests.support.crashes import Primaries, run_until_write
 from tests.support.meeting_model import FIRST_TIME, TIMEZONE, Meeting, Time
 from tests.support.pages import read_markup
 from user_service.access.models import ALL_SCOPES
-from user_service.contrib.events import store as event_store
-from user_service.contrib.events.identifiers import hash_key
-from user_service.contrib.events.models import changes
+from user_service.contrib.meetings import store as event_store
+from user_service.contrib.meetings.identifiers import hash_key
+from user_service.contrib.meetings.models import change_rules
 from user_service.contrib.notifications.services import subscriptions
 from user_service.contrib.notifications.tokens import Subscription
 
@@ -398,7 +398,7 @@ def test_moving_a_series_back_does_not_hide_an_appointment_on_a_declined_date(of
 def test_organizer_who_declined_in_an_earlier_release_does_not_block_a_move(office):
     path, moved = book(office, ONCE), at(ONCE, AFTERNOON)
     event_store.update(
-        path.rpartition("/")[2], lambda old: changes.decline(old, old.get_participant("Ann"), local(office.now))
+        path.rpartition("/")[2], lambda old: change_rules.decline(old, old.get_participant("Ann"), local(office.now))
     )
     office.block("Ann", moved.slot(0))
 

@@ -14,9 +14,9 @@ from tests.access.contrib.meetings.office import local, parse_slot
 from tests.support import commands
 from tests.support.meeting_model import TIMEZONE, Time
 from tests.support.timezone_rules import use_rules
-from user_service.contrib.events import store
-from user_service.contrib.events.services.availability import get_conflicts
-from user_service.contrib.events.upgrades.reservations import recheck_moved_dates
+from user_service.contrib.meetings import store
+from user_service.contrib.meetings.services.availability import get_conflicts
+from user_service.contrib.meetings.upgrades.reservations import recheck_moved_dates
 from user_service.store import keys, users
 
 pytestmark = pytest.mark.quick  # no other quick test follows a shift into reservations and emails

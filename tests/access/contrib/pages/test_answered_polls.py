@@ -4,8 +4,8 @@ import pytest
 
 from tests.support.access import BOB
 from tests.support.page_polls import Poll, open_browser, read_text, save
-from user_service.contrib.events import store
 from user_service.contrib.lib.worker import repair_started
+from user_service.contrib.meetings import store
 from user_service.store import users
 
 WEEK_PAGE = f"/week/{BOB}"

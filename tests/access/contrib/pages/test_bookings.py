@@ -14,8 +14,8 @@ from tests.support.access import ANN, BOB, CreateToken, http_get
 from tests.support.commands import get_audit_lines
 from tests.support.pages import read_form
 from tests.support.servers import Service
-from user_service.contrib.events.audit import identify_event_id
 from user_service.contrib.events.services.events import renew_organizer_key
+from user_service.contrib.meetings.audit import identify_event_id
 
 EVE = "eve@example.org"
 NINE = {"start": "2030-01-07T09:00:00Z", "end": "2030-01-07T10:00:00Z"}

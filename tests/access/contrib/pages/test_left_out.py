@@ -20,8 +20,8 @@ from tests.support.events import ALWAYS
 from tests.support.mail_server import MailServer
 from tests.support.page_polls import SLOT, Poll, open_browser, press, read_text, save
 from tests.support.unread_time import CUT_OFF
-from user_service.contrib.events import store
-from user_service.contrib.events.services.reservations import get_user_reservations
+from user_service.contrib.meetings import store
+from user_service.contrib.meetings.services.reserved_time import get_user_reservations
 from user_service.contrib.notifications import tasks
 from user_service.contrib.notifications.services.subscriptions import subscribe
 from user_service.contrib.notifications.tokens import Subscription

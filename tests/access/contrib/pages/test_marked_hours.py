@@ -11,7 +11,7 @@ from tests.support.access import ANN
 from tests.support.page_polls import SLOT, Poll, open_browser, press, read_text, save
 from tests.support.pages import read_form
 from tests.support.timezone_rules import use_rules
-from user_service.contrib.events import store, tasks
+from user_service.contrib.meetings import store, tasks
 from user_service.store import locks, users
 
 DORA, LAPTOP = "dora@example.org", "d" * 24

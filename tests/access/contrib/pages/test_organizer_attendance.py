@@ -4,7 +4,7 @@ import pytest
 
 from tests.support.access import ANN
 from tests.support.page_polls import BEN, SLOT, Poll, open_browser, press, read_text, save
-from user_service.contrib.events.services.reservations import get_user_reservations
+from user_service.contrib.meetings.services.reserved_time import get_user_reservations
 from user_service.store import users
 
 NOTICE, BUTTON = "this meeting doesn’t reserve your time", "I’m coming, too"

@@ -12,8 +12,8 @@ from django.test import Client
 from common.api import authentication
 from tests.support.access import ANN, BOB, APIRequest, CreateToken
 from tests.support.pages import read_form
-from user_service.contrib.events import store as event_store
-from user_service.contrib.events.identifiers import derive_booking_event_id
+from user_service.contrib.meetings import store as event_store
+from user_service.contrib.meetings.identifiers import derive_booking_event_id
 from user_service.store import keys, users
 
 EVE = "eve@example.org"

@@ -14,7 +14,7 @@ from tests.support.access import ANN
 from tests.support.events import ALWAYS
 from tests.support.mail_server import MailServer
 from tests.support.page_polls import BEN, Poll, open_browser, read_text, save
-from user_service.contrib.events import store
+from user_service.contrib.meetings import store
 from user_service.contrib.notifications import tasks
 from user_service.contrib.notifications.services.subscriptions import subscribe
 from user_service.contrib.notifications.tokens import Subscription

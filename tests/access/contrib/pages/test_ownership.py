@@ -9,8 +9,8 @@ from tests.support.login import SAME_ORIGIN, log_in, submit_form
 from tests.support.page_polls import BEN, Poll, open_browser, press, read_text, save
 from tests.support.pages import read_form
 from user_service.access.models import Scope
-from user_service.contrib.events import store
-from user_service.contrib.events.identifiers import hash_key
+from user_service.contrib.meetings import store
+from user_service.contrib.meetings.identifiers import hash_key
 from user_service.contrib.pages.cookies import KEY_COOKIE
 
 DORA, LAPTOP = "dora@example.org", "d" * 24

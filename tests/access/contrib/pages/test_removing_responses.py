@@ -2,7 +2,7 @@
 
 from tests.support.access import BOB
 from tests.support.page_polls import AFTER_MEETING, BEN, SLOT, Poll, open_browser, press, read_text
-from user_service.contrib.events import store
+from user_service.contrib.meetings import store
 
 
 def test_confirmation_names_who_declines_a_running_series(api_request, ann, time_machine):

@@ -10,8 +10,8 @@ from tests.support.access import ANN, BOB, APIRequest
 from tests.support.events import MONDAY
 from tests.support.login import SAME_ORIGIN, log_in
 from tests.support.pages import read_form
-from user_service.contrib.events import store
-from user_service.contrib.events.models import Participant
+from user_service.contrib.meetings import store
+from user_service.contrib.meetings.models import Participant
 from user_service.contrib.pages.cookies import KEY_COOKIE
 from user_service.store import users
 

@@ -13,8 +13,8 @@ from tests.support.access import ANN, BOB, http_get
 from tests.support.page_bookings import get_busy_times
 from tests.support.page_polls import read_text
 from tests.support.pages import read_form
-from user_service.contrib.events import store
-from user_service.contrib.events.identifiers import hash_key
+from user_service.contrib.meetings import store
+from user_service.contrib.meetings.identifiers import hash_key
 
 CLEO = "cleo@example.org"
 MONDAYS = {"repeat": "weekly", "until": "2030-01-28"}  # everyone is free on Mondays from 9 to 12

@@ -12,8 +12,8 @@ from tests.support.access import ANN
 from tests.support.page_polls import BEN, SLOT, Poll, open_browser, press, read_text, save
 from tests.support.pages import read_form
 from user_service.access.models import Scope
-from user_service.contrib.events import store
-from user_service.contrib.events.services.reservations import hold_reservations
+from user_service.contrib.meetings import store
+from user_service.contrib.meetings.services.reserved_time import hold_reservations
 from user_service.contrib.notifications.tokens import make_unsubscribe_token
 
 DORA, LAPTOP = "dora@example.org", "d" * 24

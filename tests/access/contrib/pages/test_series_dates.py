@@ -19,8 +19,8 @@ from tests.support.access import ANN, BOB, APIRequest
 from tests.support.crashes import Primaries, run_until_write, run_with_pause
 from tests.support.page_bookings import read_dates, submit
 from tests.support.pages import read_form, read_markup
-from user_service.contrib.events import store
-from user_service.contrib.events.services.reservations import sync_reservations
+from user_service.contrib.meetings import store
+from user_service.contrib.meetings.services.reserved_time import sync_reservations
 
 # Ann and Bob are free on Mondays from 9 to 12 in UTC.
 SERIES = {

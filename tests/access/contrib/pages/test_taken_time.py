@@ -17,8 +17,8 @@ from tests.support.page_polls import SLOT, Poll, open_browser, press, read_text,
 from tests.support.pages import read_form
 from tests.support.unread_time import CUT_OFF
 from user_service.access.models import Scope
-from user_service.contrib.events import store
-from user_service.contrib.events.services.reservations import get_user_reservations, hold_reservations
+from user_service.contrib.meetings import store
+from user_service.contrib.meetings.services.reserved_time import get_user_reservations, hold_reservations
 from user_service.store import users
 
 DORA = "dora@example.org"

@@ -15,12 +15,12 @@ from tests.support.event_pages import press
 from user_service.access.authentication import authenticate_token
 from user_service.access.models import ADMINISTRATOR, Scope
 from user_service.contrib.calendars.models import Calendar, CalendarKind, CalendarState, MissingCalendar
-from user_service.contrib.events import store
-from user_service.contrib.events.exceptions import KeyRequired, NameTaken, OrganizerCannotDecline, UnknownParticipant
-from user_service.contrib.events.models import CanceledMeeting, ResponseInput, changes
-from user_service.contrib.events.permissions import REQUESTS_PER_MINUTE, Credentials, RateLimit
 from user_service.contrib.events.services import participants
 from user_service.contrib.events.services.events import renew_organizer_key
+from user_service.contrib.meetings import store
+from user_service.contrib.meetings.exceptions import KeyRequired, NameTaken, OrganizerCannotDecline, UnknownParticipant
+from user_service.contrib.meetings.models import CanceledMeeting, ResponseInput, change_rules
+from user_service.contrib.meetings.permissions import REQUESTS_PER_MINUTE, Credentials, RateLimit
 from user_service.contrib.pages import authentication, key_policy
 from user_service.contrib.pages.context.calendars import build_calendar_row
 from user_service.contrib.pages.context.summary import build_summary
@@ -161,7 +161,7 @@ def test_organizer_is_not_taken_for_someone_who_has_declined_with_their_key(
     holder = participants.Holder(key_digest=store.get(poll).event.key_digest)
     participants.save_edited_response(poll, "Eve", ResponseInput(), Credentials(key), holder=holder)
     api_request("PUT", f"/events/{poll}/slot", ann, SLOT)
-    declined = store.update(poll, lambda old: changes.withdraw(old, old.participants["eve"]))
+    declined = store.update(poll, lambda old: change_rules.withdraw(old, old.participants["eve"]))
     assert declined.event.has_organizer_key(declined.declined_participants["eve"])
 
     for browser in (visit(token=ann), visit()):

@@ -21,9 +21,9 @@ from tests.support.problems import assert_problem
 from tests.support.round_trips import count_round_trips
 from tests.support.threads import call_concurrently
 from user_service.contrib.bookings.services import booking_event_id
-from user_service.contrib.events.formatting import format_utc
-from user_service.contrib.events.services.reservations import hold_reservations
-from user_service.contrib.events.tasks import sync_stalled_reservations
+from user_service.contrib.meetings.formatting import format_utc
+from user_service.contrib.meetings.services.reserved_time import hold_reservations
+from user_service.contrib.meetings.tasks import sync_stalled_reservations
 
 
 def test_put_creates_repeats_moves_and_updates_a_booking(api_request: Any, book: Any, busy_hours: Any) -> None:
@@ -96,7 +96,7 @@ def test_no_op_update_keeps_the_version(
         ("PUT", f"/users/{ANN}/sharing", {"rule": "list", "people": [BEN, RED]}),
     ]
     # Enable replicas only in the event store, because this Redis has none that could confirm a write.
-    monkeypatch.setattr("user_service.contrib.events.store.writes.settings", SimpleNamespace(REDIS_REPLICAS=replicas))
+    monkeypatch.setattr("user_service.contrib.meetings.store.writes.settings", SimpleNamespace(REDIS_REPLICAS=replicas))
     now = datetime.now(UTC)
     for method, path, body in changes:
         etags, calendars = [], []

@@ -10,9 +10,9 @@ from rest_framework.test import APIClient
 from tests.support.commands import call
 from tests.support.events import ANN, BEN, MONDAY, RED, hour
 from tests.support.round_trips import count_round_trips
-from user_service.contrib.events import store
-from user_service.contrib.events.identifiers import derive_booking_event_id
-from user_service.contrib.events.services.availability import get_conflicts
+from user_service.contrib.meetings import store
+from user_service.contrib.meetings.identifiers import derive_booking_event_id
+from user_service.contrib.meetings.services.availability import get_conflicts
 from user_service.store import keys
 from user_service.store.connection import command, run
 

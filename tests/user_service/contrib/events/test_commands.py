@@ -9,8 +9,8 @@ import pytest
 from tests.support.commands import call as call_command
 from tests.support.commands import get_audit_lines
 from tests.support.page_polls import open_browser
-from user_service.contrib.events import store
-from user_service.contrib.events.audit import identify_event_id
+from user_service.contrib.meetings import store
+from user_service.contrib.meetings.audit import identify_event_id
 
 LUNCH = ("Team lunch", "--timezone", "Europe/Berlin", "--start", "11:00", "--end", "15:00")
 

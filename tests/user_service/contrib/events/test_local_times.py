@@ -13,8 +13,8 @@ from common.domain.recurrence import FREQUENCIES, iter_series_dates
 from common.domain.timezones import from_local, get_day_bounds, to_local
 from tests.support.properties import min_examples
 from tests.support.timezone_rules import FORMER_RULES, use_rules
-from user_service.contrib.events.models import Event, MovedDate, PageBooking, Poll, Series
-from user_service.contrib.events.store.codec import add_local_times, decode_event, encode_event
+from user_service.contrib.meetings.models import Event, MovedDate, PageBooking, Poll, Series
+from user_service.contrib.meetings.store.codec import add_local_times, decode_event, encode_event
 
 VANCOUVER, CAIRO = "America/Vancouver", "Africa/Cairo"
 CAIRO_DST = date(2030, 4, 26)

@@ -11,7 +11,7 @@ from icalendar import Calendar
 
 from tests.support import commands
 from tests.support.events import ANN, BEN, FIRST, RED, SEMINAR, hour
-from user_service.contrib.events import store as event_store
+from user_service.contrib.meetings import store as event_store
 from user_service.contrib.notifications import store, tasks
 from user_service.store import users
 

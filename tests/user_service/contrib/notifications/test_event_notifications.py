@@ -13,8 +13,8 @@ from tests.support.events import CHOIR, SERIES
 from tests.support.pages import read_form
 from tests.support.servers import eventually
 from tests.support.threads import run_in_threads
-from user_service.contrib.events import store as event_store
-from user_service.contrib.events.models import Owner
+from user_service.contrib.meetings import store as event_store
+from user_service.contrib.meetings.models import Owner
 from user_service.store import keys, users
 from user_service.store.connection import command, run
 

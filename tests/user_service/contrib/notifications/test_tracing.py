@@ -12,7 +12,7 @@ from icalendar import Calendar
 from tests.support import commands, page_bookings
 from tests.support.event_pages import extract_link_path
 from tests.support.events import ANN, BEN, FIRST, RED, SEMINAR, hour
-from user_service.contrib.events.identifiers import derive_booking_event_id, hash_key
+from user_service.contrib.meetings.identifiers import derive_booking_event_id, hash_key
 from user_service.contrib.notifications.services import subscriptions
 from user_service.contrib.notifications.tokens import Subscription
 from user_service.store import keys

@@ -12,7 +12,7 @@ from time_machine import TimeMachineFixture
 
 from tests.support.event_pages import DAY, confirm, create, save
 from tests.support.pages import read_form
-from user_service.contrib.events import store as event_store
+from user_service.contrib.meetings import store as event_store
 
 BERLIN = ZoneInfo("Europe/Berlin")
 

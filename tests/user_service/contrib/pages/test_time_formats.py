@@ -7,7 +7,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from common.domain.week import QUARTERS_PER_DAY
-from user_service.contrib.events.formatting import format_day_hours
+from user_service.contrib.meetings.formatting import format_day_hours
 from user_service.serializers.overrides import OverrideInputSerializer
 from user_service.timeparse import parse_times
 

@@ -7,9 +7,9 @@ from typing import Any
 
 from common.api.exceptions import UnknownEvent
 from common.api.fields import BOOKING_ID_PATTERN, to_event_id
-from user_service.contrib.events import store
-from user_service.contrib.events.identifiers import BOOKING_ID_PREFIX, derive_booking_event_id
-from user_service.contrib.events.models import EventAggregate
+from user_service.contrib.meetings import store
+from user_service.contrib.meetings.identifiers import BOOKING_ID_PREFIX, derive_booking_event_id
+from user_service.contrib.meetings.models import EventAggregate
 
 _EVENT_URL = re.compile(r"/events?/(\w+)", re.IGNORECASE)
 

@@ -17,9 +17,9 @@ from common.api.schema import with_examples
 from common.api.serializers import ServiceSerializer, StrictSerializer
 from common.domain import week
 from common.domain.sync_status import ANONYMOUS_PARTICIPANT, CalendarSyncStatus, encode_sync_statuses
-from user_service.contrib.events.fields import MinuteIntervalsField
 from user_service.contrib.events.serializers import examples
 from user_service.contrib.events.services.queries import EventAvailability, EventAvailabilityQuery
+from user_service.contrib.meetings.fields import MinuteIntervalsField
 from user_service.serializers.availability import AvailabilityBatchSerializer
 
 _ALWAYS_AVAILABLE = week.to_hex((1 << week.QUARTERS_PER_WEEK) - 1)

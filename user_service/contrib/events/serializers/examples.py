@@ -5,8 +5,8 @@ from typing import Any
 
 from common.domain import week
 from common.domain.timezones import DAY, MINUTE, compute_meeting_end, from_local, to_epoch_minutes
-from user_service.contrib.events.formatting import format_api_slot
-from user_service.contrib.events.models import Poll
+from user_service.contrib.meetings.formatting import format_api_slot
+from user_service.contrib.meetings.models import Poll
 
 _EVENT_ID = "7k3m9q2x4p8r5t6w"
 _RESPONDED_AT = "2029-12-20T09:45:00Z"

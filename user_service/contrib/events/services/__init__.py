@@ -1,1 +1,1 @@
-"""Use cases of events, shared by the API, the pages and the commands."""
+"""Use cases of polls, shared by the API, the pages and the commands."""

@@ -14,10 +14,10 @@ from common.api.fields import EVENT_REFERENCE_PATTERN, to_event_id
 from common.api.schema import path_parameter
 from common.api.views import ServiceView
 from common.views import NotFoundView
-from user_service.contrib.events import store
 from user_service.contrib.events.authentication import EventAuthentication, get_credentials
-from user_service.contrib.events.models import EventAggregate
 from user_service.contrib.events.serializers.events import EventSerializer
+from user_service.contrib.meetings import store
+from user_service.contrib.meetings.models import EventAggregate
 
 EVENT_ID_PARAMETER = path_parameter(
     "event_id",

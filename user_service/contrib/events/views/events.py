@@ -15,12 +15,7 @@ from common.api.etags import add_variant
 from common.api.exceptions import UnknownEvent
 from common.api.schema import ETAG_HEADER, no_content, with_etag
 from common.api.views import ServiceView
-from user_service.contrib.events import store
 from user_service.contrib.events.authentication import get_credentials
-from user_service.contrib.events.ical import build_canceled_feed, build_event_feed
-from user_service.contrib.events.links import build_event_url
-from user_service.contrib.events.models import EventAggregate
-from user_service.contrib.events.permissions import RateLimit, check_can_create
 from user_service.contrib.events.serializers.events import (
     ChangedRevisionsSerializer,
     EventCreateSerializer,
@@ -31,8 +26,13 @@ from user_service.contrib.events.serializers.events import (
     KnownRevisionsSerializer,
 )
 from user_service.contrib.events.services.events import create_event, delete_event, get_changed_revisions, update_event
-from user_service.contrib.events.services.moves import cancel_moved_date
 from user_service.contrib.events.views.base import EVENT_ID_PARAMETER, EventBaseView, OrganizerView
+from user_service.contrib.meetings import store
+from user_service.contrib.meetings.ical import build_canceled_feed, build_event_feed
+from user_service.contrib.meetings.links import build_event_url
+from user_service.contrib.meetings.models import EventAggregate
+from user_service.contrib.meetings.permissions import RateLimit, check_can_create
+from user_service.contrib.meetings.services.moved_dates import cancel_moved_date
 
 _LOCATION_HEADER = OpenApiParameter(
     "Location", location=OpenApiParameter.HEADER, response=[201], description="The path of the event."

@@ -11,19 +11,13 @@ from rest_framework.response import Response
 
 from common.api.schema import no_content, path_parameter, with_etag
 from common.api.validators import validate_path_param
-from user_service.contrib.events import store
 from user_service.contrib.events.authentication import get_credentials
-from user_service.contrib.events.exceptions import EventClosed, UnknownParticipant
-from user_service.contrib.events.fields import NameField, NewNameField
-from user_service.contrib.events.identifiers import NAME_MAX_LENGTH
 from user_service.contrib.events.serializers import examples
 from user_service.contrib.events.serializers.participants import (
     ParticipantKeySerializer,
     ParticipantSerializer,
     ResponseInputSerializer,
 )
-from user_service.contrib.events.services.attendance import set_absence
-from user_service.contrib.events.services.moves import get_moved_date
 from user_service.contrib.events.services.participants import (
     accepts_responses,
     get_participant,
@@ -33,6 +27,12 @@ from user_service.contrib.events.services.participants import (
     save_response,
 )
 from user_service.contrib.events.views.base import EVENT_ID_PARAMETER, EventBaseView, OrganizerView
+from user_service.contrib.meetings import store
+from user_service.contrib.meetings.exceptions import EventClosed, UnknownParticipant
+from user_service.contrib.meetings.fields import NameField, NewNameField
+from user_service.contrib.meetings.identifiers import NAME_MAX_LENGTH
+from user_service.contrib.meetings.services.moved_dates import get_moved_date
+from user_service.contrib.meetings.services.rsvp import set_absence
 
 _NAME_PARAMETER = path_parameter(
     "name", "[^/]+", "The participant's name, case-insensitive.", maxLength=NAME_MAX_LENGTH

@@ -9,16 +9,16 @@ from rest_framework.request import Request
 from rest_framework.response import Response
 
 from common.api.schema import with_etag
-from user_service.contrib.events import store
 from user_service.contrib.events.authentication import get_credentials
-from user_service.contrib.events.formatting import format_api_slot
-from user_service.contrib.events.models.reserving import Needs
 from user_service.contrib.events.serializers import examples
 from user_service.contrib.events.serializers.events import EventSerializer
-from user_service.contrib.events.serializers.schedule import ScheduleSerializer, SeriesSerializer, to_series, to_slot
-from user_service.contrib.events.services.moves import get_moved_date, reschedule_moved_date
-from user_service.contrib.events.services.schedule import schedule_event
+from user_service.contrib.events.services.scheduling import schedule_event
 from user_service.contrib.events.views.base import EVENT_ID_PARAMETER, OrganizerView
+from user_service.contrib.meetings import store
+from user_service.contrib.meetings.formatting import format_api_slot
+from user_service.contrib.meetings.models.poll_needs import Needs
+from user_service.contrib.meetings.serializers.slots import ScheduleSerializer, SeriesSerializer, to_series, to_slot
+from user_service.contrib.meetings.services.moved_dates import get_moved_date, reschedule_moved_date
 
 
 @with_etag(EVENT_ID_PARAMETER)

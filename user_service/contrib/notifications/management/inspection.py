@@ -4,8 +4,8 @@ from dataclasses import asdict
 from datetime import UTC, datetime
 from typing import Any
 
-from user_service.contrib.events.formatting import format_utc
-from user_service.contrib.events.models import EventAggregate
+from user_service.contrib.meetings.formatting import format_utc
+from user_service.contrib.meetings.models import EventAggregate
 from user_service.contrib.notifications.models import Delivery
 from user_service.contrib.notifications.services import deliveries
 from user_service.management.inspection import EMPTY_CELL, Section

@@ -8,10 +8,14 @@ from typing import NamedTuple
 from django.utils import timezone
 
 from common.web.i18n import get_language_tag
-from user_service.contrib.events.identifiers import hash_key
-from user_service.contrib.events.models import EventAggregate, Owner, Participant, Slot
-from user_service.contrib.events.models.attendance import compute_upcoming_left_out
-from user_service.contrib.events.services.ownership import get_existing_owners, is_organizers_own, without_borrowed_key
+from user_service.contrib.meetings.identifiers import hash_key
+from user_service.contrib.meetings.models import EventAggregate, Owner, Participant, Slot
+from user_service.contrib.meetings.models.attendance import compute_upcoming_left_out
+from user_service.contrib.meetings.services.ownership import (
+    get_existing_owners,
+    is_organizers_own,
+    without_borrowed_key,
+)
 from user_service.models import User, decode_user
 from user_service.store import users
 

@@ -7,10 +7,10 @@ from django.utils import timezone
 
 from common.domain import timezones
 from user_service.access.models import Caller
-from user_service.contrib.events.formatting import format_truncated_list
-from user_service.contrib.events.models import EventAggregate
-from user_service.contrib.events.permissions import Credentials
-from user_service.contrib.events.services.attendance import can_attend, get_attendee_conflicts
+from user_service.contrib.meetings.formatting import format_truncated_list
+from user_service.contrib.meetings.models import EventAggregate
+from user_service.contrib.meetings.permissions import Credentials
+from user_service.contrib.meetings.services.rsvp import can_attend, get_attendee_conflicts
 from user_service.contrib.notifications.services.recipients import get_account_timezones
 from user_service.contrib.pages.context.dates import DateList, build_date_list
 from user_service.contrib.pages.context.reservations import (

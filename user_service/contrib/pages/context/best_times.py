@@ -11,8 +11,8 @@ from django.utils.translation import gettext
 from common.domain.intervals import Interval
 from common.domain.timezones import DAY, DAY_MINUTES, MINUTE, format_rfc3339, get_day_bounds, to_epoch_minutes, to_local
 from common.domain.window import LAST_YEAR, MAX_SERIES_DAYS
-from user_service.contrib.events.models import EventAggregate
-from user_service.contrib.events.services.validation import get_week_horizon_error
+from user_service.contrib.meetings.models import EventAggregate
+from user_service.contrib.meetings.services.validation import get_week_horizon_error
 
 _STEP_MINUTES = 15
 _SINGLE_SEARCH_DAYS = 28  # the window for a single meeting, if the poll is on weekdays

@@ -10,12 +10,12 @@ from django.utils import timezone
 
 from common.domain.timezones import to_epoch_minutes, to_local
 from common.web.formatting import format_day, format_time_of_day
-from user_service.contrib.events.formatting import format_other_time, format_truncated_list, get_moved_starts
-from user_service.contrib.events.models import EventAggregate, Participant, Slot
-from user_service.contrib.events.models.attendance import compute_left_out
-from user_service.contrib.events.models.changes import Conflicts
-from user_service.contrib.events.permissions import Credentials
-from user_service.contrib.events.services.attendance import get_busy_absences
+from user_service.contrib.meetings.formatting import format_other_time, format_truncated_list, get_moved_starts
+from user_service.contrib.meetings.models import EventAggregate, Participant, Slot
+from user_service.contrib.meetings.models.attendance import compute_left_out
+from user_service.contrib.meetings.models.change_rules import Conflicts
+from user_service.contrib.meetings.permissions import Credentials
+from user_service.contrib.meetings.services.rsvp import get_busy_absences
 
 EXPANDED_DATES = 4  # later dates are collapsed
 

@@ -9,8 +9,8 @@ from django.utils.translation import gettext
 from common.domain import timezones
 from common.domain.timezones import to_local
 from common.web.formatting import format_day, format_slot
-from user_service.contrib.events.formatting import format_day_hours, format_truncated_list
-from user_service.contrib.events.services.meetings import get_meetings_during_overrides
+from user_service.contrib.meetings.formatting import format_day_hours, format_truncated_list
+from user_service.contrib.meetings.services.agenda import get_meetings_during_overrides
 from user_service.contrib.pages.context.start import EventRow, get_page_path
 from user_service.contrib.pages.forms.overrides import AVAILABILITY_CHOICES, AWAY
 from user_service.models import Overrides, User, group_consecutive_dates

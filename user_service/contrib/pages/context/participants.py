@@ -10,12 +10,12 @@ from django.utils.translation import gettext
 
 from common.domain.timezones import to_local
 from common.web.formatting import format_day
-from user_service.contrib.events.formatting import format_truncated_list, get_upcoming_dates
-from user_service.contrib.events.models import Event, EventAggregate, Slot
-from user_service.contrib.events.models.attendance import compute_upcoming_left_out
-from user_service.contrib.events.models.changes import Conflicts
-from user_service.contrib.events.permissions import Credentials, get_verified_organizer
-from user_service.contrib.events.services.availability import get_outdated_names
+from user_service.contrib.meetings.formatting import format_truncated_list, get_upcoming_dates
+from user_service.contrib.meetings.models import Event, EventAggregate, Slot
+from user_service.contrib.meetings.models.attendance import compute_upcoming_left_out
+from user_service.contrib.meetings.models.change_rules import Conflicts
+from user_service.contrib.meetings.permissions import Credentials, get_verified_organizer
+from user_service.contrib.meetings.services.availability import get_outdated_names
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

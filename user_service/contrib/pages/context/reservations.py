@@ -8,15 +8,15 @@ from zoneinfo import ZoneInfo
 from common.domain.intervals import clip, merge, subtract
 from common.domain.timezones import to_local
 from common.web.formatting import format_date
-from user_service.contrib.events.formatting import format_truncated_list
-from user_service.contrib.events.models import EventAggregate, Participant, Slot
-from user_service.contrib.events.models.attendance import (
+from user_service.contrib.meetings.formatting import format_truncated_list
+from user_service.contrib.meetings.models import EventAggregate, Participant, Slot
+from user_service.contrib.meetings.models.attendance import (
     compute_reserved_time,
 )
-from user_service.contrib.events.permissions import Credentials
-from user_service.contrib.events.services.attendance import can_attend
-from user_service.contrib.events.services.meetings import get_logged_in_user
-from user_service.contrib.events.services.reservations import get_user_reservations
+from user_service.contrib.meetings.permissions import Credentials
+from user_service.contrib.meetings.services.agenda import get_logged_in_user
+from user_service.contrib.meetings.services.reserved_time import get_user_reservations
+from user_service.contrib.meetings.services.rsvp import can_attend
 from user_service.contrib.pages.local_times import get_schedule_timezone
 from user_service.contrib.pages.paths import calendars_path
 

@@ -7,9 +7,9 @@ from django.utils.translation import gettext, ngettext
 
 from common.domain.timezones import to_local
 from common.web.formatting import format_day, join_words
-from user_service.contrib.events.formatting import format_truncated_list
-from user_service.contrib.events.models import Slot
-from user_service.contrib.events.services.rescheduling import BookingPreview
+from user_service.contrib.meetings.formatting import format_truncated_list
+from user_service.contrib.meetings.models import Slot
+from user_service.contrib.meetings.services.previews import BookingPreview
 
 
 def format_warnings(preview: BookingPreview, tz: ZoneInfo) -> list[str]:

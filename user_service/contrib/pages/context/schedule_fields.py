@@ -11,7 +11,7 @@ from common.domain import timezones
 from common.domain.recurrence import FREQUENCIES, WEEKLY, get_period
 from common.domain.timezones import DAY, format_rfc3339, get_day_bounds, to_local
 from common.domain.window import MAX_SERIES_DAYS
-from user_service.contrib.events.models import Event
+from user_service.contrib.meetings.models import Event
 from user_service.contrib.pages.forms.schedule import parse_local_time
 from user_service.contrib.pages.local_times import to_event_until, to_page_until
 

@@ -8,7 +8,7 @@ from django.utils.translation import gettext
 
 from common.domain import week
 from common.web.formatting import format_weekday
-from user_service.contrib.events.formatting import format_day_hours
+from user_service.contrib.meetings.formatting import format_day_hours
 from user_service.contrib.pages.forms.week import SHARING_RULE_LABELS, EditConflict, WeekForm
 from user_service.contrib.pages.paths import week_path
 from user_service.models import User

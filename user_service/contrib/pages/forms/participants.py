@@ -9,8 +9,8 @@ from django.utils.translation import gettext, gettext_lazy
 
 from common.api.exceptions import APIProblem
 from common.contrib.pages.forms import SerializerForm
-from user_service.contrib.events.exceptions import NameTaken
-from user_service.contrib.events.models import Participant
+from user_service.contrib.meetings.exceptions import NameTaken
+from user_service.contrib.meetings.models import Participant
 from user_service.contrib.pages.selection import Selection
 from user_service.contrib.pages.serializers import ResponseFormSerializer
 

@@ -14,8 +14,8 @@ from common.contrib.pages.forms import SerializerForm
 from common.contrib.pages.widgets import DateInput
 from common.domain import timezones
 from common.domain.timezones import compute_meeting_end, format_rfc3339, to_local
-from user_service.contrib.events.models import Event, Series, Slot, changes
-from user_service.contrib.events.serializers.schedule import ScheduleSerializer, to_series, to_slot
+from user_service.contrib.meetings.models import Event, Series, Slot, change_rules
+from user_service.contrib.meetings.serializers.slots import ScheduleSerializer, to_series, to_slot
 from user_service.contrib.pages.forms.schedule import parse_local_time
 from user_service.contrib.pages.local_times import to_event_until, to_page_until
 
@@ -73,9 +73,9 @@ class RescheduleForm(SerializerForm):
             data.update(repeat=event.series.repeat, until=until, skipped=params.getlist("skipped"))
         values = ScheduleSerializer.parse(data)
         suggested = replace(event, slot=to_slot(values), series=to_series(values))
-        suggested = changes.carry_skipped_dates(event, suggested)
+        suggested = change_rules.carry_skipped_dates(event, suggested)
         # The search has ignored all reservations of the booking, including those of the moved dates that stay.
-        return cls(event, _to_form_data(changes.without_taken_dates(event, suggested, timezone.now())))
+        return cls(event, _to_form_data(change_rules.without_taken_dates(event, suggested, timezone.now())))
 
     def clean(self) -> None:
         values = self.cleaned_data
@@ -106,7 +106,7 @@ class RescheduleForm(SerializerForm):
             data.update(repeat=self.event.series.repeat, until=until, skipped=skipped)
         if validated := self.validate_with(ScheduleSerializer, data):
             typed = replace(self.event, slot=to_slot(validated), series=to_series(validated))
-            carried = changes.carry_skipped_dates(self.event, typed, keeps_first_date=True)
+            carried = change_rules.carry_skipped_dates(self.event, typed, keeps_first_date=True)
             self.slot, self.series = carried.regular.meetings[0], carried.series
 
 

@@ -17,10 +17,10 @@ from common.api.exceptions import InvalidRequest
 from common.domain import timezones
 from common.domain.timezones import compute_meeting_end, from_local
 from common.domain.window import FIRST_YEAR, LAST_YEAR, MAX_SERIES_DAYS
-from user_service.contrib.events.formatting import format_api_slot
-from user_service.contrib.events.models import MAX_PARTICIPANTS, Event, EventAggregate, Slot, changes
-from user_service.contrib.events.models.reserving import Needs
-from user_service.contrib.events.serializers.schedule import ScheduleSerializer, SlotSerializer, to_series, to_slot
+from user_service.contrib.meetings.formatting import format_api_slot
+from user_service.contrib.meetings.models import MAX_PARTICIPANTS, Event, EventAggregate, Slot, change_rules
+from user_service.contrib.meetings.models.poll_needs import Needs
+from user_service.contrib.meetings.serializers.slots import ScheduleSerializer, SlotSerializer, to_series, to_slot
 from user_service.contrib.pages.local_times import to_event_until
 
 
@@ -64,7 +64,7 @@ def parse_schedule_form(data: QueryDict, aggregate: EventAggregate, page_tz: Zon
     series_data = _get_series_data(data, event, slot, page_tz, skipped=names_or_dates)
     values = ScheduleSerializer.parse({**format_api_slot(slot, event.tz), **series_data})
     requested = replace(event, slot=to_slot(values), series=to_series(values))
-    return ScheduleRequest(changes.carry_skipped_dates(event, requested, keeps_first_date=not start), needs)
+    return ScheduleRequest(change_rules.carry_skipped_dates(event, requested, keeps_first_date=not start), needs)
 
 
 def parse_series_date(text: str) -> date:

@@ -10,11 +10,11 @@ from django.utils.translation import gettext, gettext_lazy
 
 from common.api.exceptions import Conflict
 from user_service.access.models import Caller
-from user_service.contrib.events import store as event_store
-from user_service.contrib.events.exceptions import NotFree, UnknownParticipant
-from user_service.contrib.events.permissions import Credentials
-from user_service.contrib.events.services.attendance import attend, set_absence, undo_decline
 from user_service.contrib.events.services.participants import remove_participant
+from user_service.contrib.meetings import store as event_store
+from user_service.contrib.meetings.exceptions import NotFree, UnknownParticipant
+from user_service.contrib.meetings.permissions import Credentials
+from user_service.contrib.meetings.services.rsvp import attend, set_absence, undo_decline
 from user_service.contrib.pages.authentication import get_page_caller
 from user_service.contrib.pages.context.attendance import build_attendance_context
 from user_service.contrib.pages.forms.schedule import parse_series_date

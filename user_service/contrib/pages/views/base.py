@@ -19,9 +19,9 @@ from common.middleware import set_security_headers
 from common.web.i18n import activate_language
 from common.web.links import get_public_origins
 from common.web.views import PageView
-from user_service.contrib.events import store as event_store
-from user_service.contrib.events.identifiers import ID_LENGTH
-from user_service.contrib.events.models import CanceledMeeting, Event, EventAggregate
+from user_service.contrib.meetings import store as event_store
+from user_service.contrib.meetings.identifiers import ID_LENGTH
+from user_service.contrib.meetings.models import CanceledMeeting, Event, EventAggregate
 from user_service.contrib.notifications.services import subscriptions
 from user_service.contrib.pages.authentication import parse_personal_link
 from user_service.contrib.pages.context.summary import build_canceled_summary, build_summary

@@ -18,15 +18,15 @@ from common.web.formatting import format_slot, join_words
 from common.web.links import START_PATH
 from common.web.views import CSRF_FAILURE_MESSAGE, PageView, format_exception
 from user_service.access.permissions import get_caller
-from user_service.contrib.events import store as event_store
 from user_service.contrib.events.authentication import get_client_address
-from user_service.contrib.events.exceptions import NotFree
-from user_service.contrib.events.formatting import format_api_slot, format_slot_value
-from user_service.contrib.events.identifiers import generate_key, is_key
-from user_service.contrib.events.models import Event, EventAggregate
-from user_service.contrib.events.permissions import Credentials, RateLimit, check_can_create
-from user_service.contrib.events.serializers.details import PLACE_MAX_LENGTH, TITLE_MAX_LENGTH
-from user_service.contrib.events.services.rescheduling import BookingPreview, preview_booking
+from user_service.contrib.meetings import store as event_store
+from user_service.contrib.meetings.exceptions import NotFree
+from user_service.contrib.meetings.formatting import format_api_slot, format_slot_value
+from user_service.contrib.meetings.identifiers import generate_key, is_key
+from user_service.contrib.meetings.models import Event, EventAggregate
+from user_service.contrib.meetings.permissions import Credentials, RateLimit, check_can_create
+from user_service.contrib.meetings.serializers.details import PLACE_MAX_LENGTH, TITLE_MAX_LENGTH
+from user_service.contrib.meetings.services.previews import BookingPreview, preview_booking
 from user_service.contrib.pages import cookies, services
 from user_service.contrib.pages.authentication import get_credentials
 from user_service.contrib.pages.context.schedule import format_warnings

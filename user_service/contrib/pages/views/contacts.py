@@ -6,7 +6,7 @@ from django.utils.cache import patch_vary_headers
 from common.web.links import get_public_origins
 from common.web.views import PageView
 from user_service.access.permissions import get_caller
-from user_service.contrib.events.services.meetings import get_contacts
+from user_service.contrib.meetings.services.agenda import get_contacts
 
 
 class ContactsView(PageView):

@@ -8,9 +8,9 @@ from django.utils.translation import gettext
 
 from common import ical
 from common.api.exceptions import Conflict
-from user_service.contrib.events import store as event_store
-from user_service.contrib.events.ical import build_event_calendar
-from user_service.contrib.events.links import build_event_url
+from user_service.contrib.meetings import store as event_store
+from user_service.contrib.meetings.ical import build_event_calendar
+from user_service.contrib.meetings.links import build_event_url
 from user_service.contrib.pages.authentication import get_visitor_credentials
 from user_service.contrib.pages.forms.schedule import parse_series_date
 from user_service.contrib.pages.views.base import EventPageView

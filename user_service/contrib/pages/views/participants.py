@@ -9,13 +9,6 @@ from django.utils import timezone
 from django.utils.translation import gettext, gettext_lazy
 
 from common.api.exceptions import Conflict, InvalidRequest
-from user_service.contrib.events import store as event_store
-from user_service.contrib.events.exceptions import NotFree
-from user_service.contrib.events.identifiers import generate_key
-from user_service.contrib.events.links import build_event_url
-from user_service.contrib.events.models import EventAggregate, Participant
-from user_service.contrib.events.permissions import Credentials
-from user_service.contrib.events.services.attendance import attend, set_absence, undo_decline
 from user_service.contrib.events.services.events import update_event
 from user_service.contrib.events.services.participants import (
     attend_as_organizer,
@@ -24,7 +17,14 @@ from user_service.contrib.events.services.participants import (
     remove_participant,
     renew_participant_key,
 )
-from user_service.contrib.events.upgrades.detached_dates import format_detached_warning
+from user_service.contrib.meetings import store as event_store
+from user_service.contrib.meetings.exceptions import NotFree
+from user_service.contrib.meetings.identifiers import generate_key
+from user_service.contrib.meetings.links import build_event_url
+from user_service.contrib.meetings.models import EventAggregate, Participant
+from user_service.contrib.meetings.permissions import Credentials
+from user_service.contrib.meetings.services.rsvp import attend, set_absence, undo_decline
+from user_service.contrib.meetings.upgrades.detached_dates import format_detached_warning
 from user_service.contrib.notifications.services import subscriptions
 from user_service.contrib.pages import authentication
 from user_service.contrib.pages.forms.schedule import parse_series_date

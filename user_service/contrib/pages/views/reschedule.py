@@ -17,15 +17,15 @@ from common.contrib.pages.queries import encode_params, pack_emails
 from common.domain.recurrence import FORTNIGHTLY, WEEKLY
 from common.web.formatting import join_words
 from common.web.links import get_page_url
-from user_service.contrib.events import store as event_store
-from user_service.contrib.events.formatting import format_series_exceptions, format_truncated_list
-from user_service.contrib.events.models import EventAggregate
-from user_service.contrib.events.models.changes import keeps_upcoming_meetings
-from user_service.contrib.events.services.booking import filter_bookable, get_reinvitable_participants
-from user_service.contrib.events.services.changes import check_outcome
-from user_service.contrib.events.services.moves import extract_date, move_date, preview_move
-from user_service.contrib.events.services.rescheduling import BookingPreview, compute_search_dates, preview_booking
-from user_service.contrib.events.services.schedule import build_rescheduled, reschedule_booking
+from user_service.contrib.events.services.scheduling import build_rescheduled, reschedule_booking
+from user_service.contrib.meetings import store as event_store
+from user_service.contrib.meetings.formatting import format_series_exceptions, format_truncated_list
+from user_service.contrib.meetings.models import EventAggregate
+from user_service.contrib.meetings.models.change_rules import keeps_upcoming_meetings
+from user_service.contrib.meetings.services.booking import filter_bookable, get_reinvitable_participants
+from user_service.contrib.meetings.services.changes import check_outcome
+from user_service.contrib.meetings.services.moved_dates import extract_date, move_date, preview_move
+from user_service.contrib.meetings.services.previews import BookingPreview, compute_search_dates, preview_booking
 from user_service.contrib.notifications.services import subscriptions
 from user_service.contrib.pages import cookies
 from user_service.contrib.pages.authentication import get_credentials

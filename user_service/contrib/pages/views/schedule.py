@@ -16,24 +16,24 @@ from rest_framework.exceptions import ValidationError
 from common.api.exceptions import InvalidRequest, flatten_errors
 from common.domain.timezones import to_local
 from common.web.formatting import format_day, join_words
-from user_service.contrib.events import store as event_store
-from user_service.contrib.events.exceptions import NotFree, OutsideHours
-from user_service.contrib.events.formatting import (
-    format_meetings_value,
-    format_schedule,
-    format_series_exceptions,
-    format_truncated_list,
-)
-from user_service.contrib.events.models import Event, EventAggregate
-from user_service.contrib.events.models.changes import compute_dropped_meetings, keeps_upcoming_meetings
-from user_service.contrib.events.models.reserving import Needs
-from user_service.contrib.events.services.schedule import (
+from user_service.contrib.events.services.scheduling import (
     get_moving_organizer,
     preview_forced_schedule,
     restore_date,
     schedule_event,
     skip_date,
 )
+from user_service.contrib.meetings import store as event_store
+from user_service.contrib.meetings.exceptions import NotFree, OutsideHours
+from user_service.contrib.meetings.formatting import (
+    format_meetings_value,
+    format_schedule,
+    format_series_exceptions,
+    format_truncated_list,
+)
+from user_service.contrib.meetings.models import Event, EventAggregate
+from user_service.contrib.meetings.models.change_rules import compute_dropped_meetings, keeps_upcoming_meetings
+from user_service.contrib.meetings.models.poll_needs import Needs
 from user_service.contrib.pages.authentication import get_credentials
 from user_service.contrib.pages.context.schedule import format_conflicts, format_dropped_meetings
 from user_service.contrib.pages.context.schedule_fields import get_typed_fields

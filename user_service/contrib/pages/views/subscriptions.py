@@ -14,10 +14,10 @@ from common.api.emails import parse_email
 from common.api.exceptions import InvalidRequest
 from common.contrib.pages.summary import MeetingSummary
 from common.web.i18n import get_language_tag
-from user_service.contrib.events import store as event_store
-from user_service.contrib.events.exceptions import TooManyParticipants
-from user_service.contrib.events.models import MAX_PARTICIPANTS, EventAggregate
-from user_service.contrib.events.permissions import Credentials, RateLimit
+from user_service.contrib.meetings import store as event_store
+from user_service.contrib.meetings.exceptions import TooManyParticipants
+from user_service.contrib.meetings.models import MAX_PARTICIPANTS, EventAggregate
+from user_service.contrib.meetings.permissions import Credentials, RateLimit
 from user_service.contrib.notifications import tokens
 from user_service.contrib.notifications.services import subscriptions
 from user_service.contrib.notifications.services.recipients import get_account_timezones

@@ -14,8 +14,8 @@ from common.web.views import PageView, render_cross_service_form, render_error_p
 from user_service import exceptions
 from user_service.access.models import Scope
 from user_service.access.permissions import get_caller
-from user_service.contrib.events.services.meetings import get_logged_in_user
-from user_service.contrib.events.services.polls import get_own_responses
+from user_service.contrib.events.services.own_polls import get_own_responses
+from user_service.contrib.meetings.services.agenda import get_logged_in_user
 from user_service.contrib.pages.context.calendars import get_sync_notice
 from user_service.contrib.pages.context.week import build_comparison, build_navigation_context
 from user_service.contrib.pages.forms.week import (

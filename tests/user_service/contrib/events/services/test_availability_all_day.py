@@ -11,7 +11,7 @@ from icalendar import Calendar
 
 from common.domain.week import DAYS
 from user_service.contrib.calendars.tasks import claim_sync_job
-from user_service.contrib.events import store
+from user_service.contrib.meetings import store
 
 SATURDAY, SUNDAY = "2030-01-12", "2030-01-13"
 WEEKEND = {"dates": [SATURDAY, SUNDAY], "start": "00:00", "end": "24:00", "duration": 1440}

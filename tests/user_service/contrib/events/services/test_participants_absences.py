@@ -11,7 +11,7 @@ from icalendar import Calendar
 from tests.support.events import ALWAYS, CHOIR, MEETINGS, SERIES, busy_starts
 from tests.support.page_bookings import read_dates
 from tests.support.pages import read_form
-from user_service.contrib.events.models import Participant
+from user_service.contrib.meetings.models import Participant
 
 SECOND, THIRD = "Tue 19 Mar", "Tue 2 Apr"
 

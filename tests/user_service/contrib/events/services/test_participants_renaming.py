@@ -7,10 +7,10 @@ import pytest
 from common.domain.week import DAYS
 from tests.support.events import TUESDAY_NOON
 from tests.support.problems import assert_problem
-from user_service.contrib.events.exceptions import NameTaken
-from user_service.contrib.events.models import ResponseInput
-from user_service.contrib.events.permissions import Credentials
 from user_service.contrib.events.services.participants import add_participant, save_edited_response
+from user_service.contrib.meetings.exceptions import NameTaken
+from user_service.contrib.meetings.models import ResponseInput
+from user_service.contrib.meetings.permissions import Credentials
 
 ONE_HOUR = ResponseInput(hours={"2030-01-08": 0xF << 48}, timezone="Europe/Berlin")
 

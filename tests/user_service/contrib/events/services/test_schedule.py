@@ -15,15 +15,15 @@ from tests.support.events import ALWAYS, MONDAY, hour
 from tests.support.problems import assert_problem
 from tests.support.redis_data import unwritable
 from tests.support.threads import call_concurrently
-from user_service.contrib.events.exceptions import LeaseLost
-from user_service.contrib.events.store import (
+from user_service.contrib.meetings.exceptions import LeaseLost
+from user_service.contrib.meetings.store import (
     LEASE_SECONDS,
     acquire_lease,
     extend_lease,
     get_stalled_event_ids,
     release_lease,
 )
-from user_service.contrib.events.tasks import sync_stalled_reservations
+from user_service.contrib.meetings.tasks import sync_stalled_reservations
 
 
 def test_event_is_scheduled_if_the_participants_are_free(

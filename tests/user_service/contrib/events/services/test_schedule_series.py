@@ -17,9 +17,9 @@ from tests.support.event_pages import click, create, press, save
 from tests.support.events import ALWAYS, CHOIR, MEETINGS, SERIES, busy_starts
 from tests.support.pages import read_form
 from tests.support.problems import get_field_errors
-from user_service.contrib.events import store as events
-from user_service.contrib.events.services.reservations import hold_reservations
-from user_service.contrib.events.tasks import release_orphaned
+from user_service.contrib.meetings import store as events
+from user_service.contrib.meetings.services.reserved_time import hold_reservations
+from user_service.contrib.meetings.tasks import release_orphaned
 from user_service.contrib.pages.cookies import KEY_COOKIE
 from user_service.store import users
 

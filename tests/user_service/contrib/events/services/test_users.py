@@ -11,7 +11,7 @@ from tests.support.commands import call, run, run_on_terminal
 from tests.support.crashes import run_until_write
 from tests.support.events import ANN, BEN, hour
 from tests.support.servers import Redis
-from user_service.contrib.events.services.users import replace_name_in_title
+from user_service.contrib.meetings.services.user_changes import replace_name_in_title
 from user_service.store import keys, users
 
 NEW = "new@example.org"

@@ -3,8 +3,8 @@
 from rest_framework.test import APIClient
 
 from tests.support.user_requests import EST_ERROR, get_timezone_error
-from user_service.contrib.events import store as event_store
-from user_service.contrib.events.models import apply_changes
+from user_service.contrib.meetings import store as event_store
+from user_service.contrib.meetings.models import apply_changes
 
 EVENT = {"title": "Lunch", "timezone": "America/New_York", "dates": ["2030-01-07"], "start": "09:00", "end": "17:00"}
 

@@ -4,7 +4,7 @@ from typing import Any
 
 import pytest
 
-from user_service.contrib.events.fields import MAX_REVISIONS_PER_REQUEST
+from user_service.contrib.meetings.fields import MAX_REVISIONS_PER_REQUEST
 
 
 def test_only_events_that_have_changed_are_returned(api_request: Any, create_event: Any, respond: Any) -> None:

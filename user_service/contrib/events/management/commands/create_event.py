@@ -7,13 +7,13 @@ from django.core.management.base import CommandParser
 from common.api.fields import IntegerField, format_help_text
 from common.domain.week import DAYS
 from common.management.base import ServiceCommand
-from user_service.contrib.events.audit import identify_event
 from user_service.contrib.events.serializers.events import (
     BaseEventSerializer,
     EventCreateSerializer,
     EventWithKeySerializer,
 )
 from user_service.contrib.events.services.events import create_event
+from user_service.contrib.meetings.audit import identify_event
 
 
 class Command(ServiceCommand):

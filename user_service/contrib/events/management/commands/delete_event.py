@@ -7,18 +7,18 @@ from django.core.management.base import CommandError, CommandParser
 from common.api.exceptions import UnknownEvent
 from common.api.fields import to_event_id
 from common.management.base import ServiceCommand
-from user_service.contrib.events import store
-from user_service.contrib.events.audit import identify_event, identify_event_id
 from user_service.contrib.events.management.arguments import (
     add_event_argument,
     find_events,
     parse_event_ids,
     parse_reference,
 )
-from user_service.contrib.events.management.inspection import summarize_event
-from user_service.contrib.events.models import Event, EventAggregate
-from user_service.contrib.events.services.moves import cancel_moved_date, get_moved_date
-from user_service.contrib.events.services.reservations import sync_reservations
+from user_service.contrib.meetings import store
+from user_service.contrib.meetings.audit import identify_event, identify_event_id
+from user_service.contrib.meetings.management.inspection import summarize_event
+from user_service.contrib.meetings.models import Event, EventAggregate
+from user_service.contrib.meetings.services.moved_dates import cancel_moved_date, get_moved_date
+from user_service.contrib.meetings.services.reserved_time import sync_reservations
 from user_service.management.inspection import format_interval
 
 

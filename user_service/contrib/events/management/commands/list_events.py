@@ -9,10 +9,10 @@ from django.utils import timezone
 
 from common.management.base import ServiceCommand
 from common.management.options import validate_options
-from user_service.contrib.events import store
-from user_service.contrib.events.audit import identify_event
-from user_service.contrib.events.management.inspection import summarize_event
-from user_service.contrib.events.models import Event
+from user_service.contrib.meetings import store
+from user_service.contrib.meetings.audit import identify_event
+from user_service.contrib.meetings.management.inspection import summarize_event
+from user_service.contrib.meetings.models import Event
 from user_service.management.inspection import (
     EMPTY_CELL,
     add_list_arguments,

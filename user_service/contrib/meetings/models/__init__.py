@@ -1,0 +1,94 @@
+"""Events, their participants, meetings and reservations.
+
+Integer times are minutes since the Unix epoch, unless they are documented as seconds. Times of day are quarters: the
+number of quarter hours since midnight.
+"""
+
+from user_service.contrib.meetings.models.aggregate import CanceledMeeting, EventAggregate
+from user_service.contrib.meetings.models.event import (
+    EVENT_STATES,
+    MAX_PAST_SCHEDULES,
+    RETENTION,
+    WEEKDAY_EVENT_RETENTION,
+    Event,
+    EventState,
+    FormerEmail,
+    MovedDate,
+    PastSchedule,
+    Series,
+    Shift,
+    compute_expiry,
+)
+from user_service.contrib.meetings.models.inputs import (
+    EventChanges,
+    EventInput,
+    ResponseInput,
+    ResponseInterval,
+    apply_changes,
+    get_changed_fields,
+)
+from user_service.contrib.meetings.models.meeting import Meeting, Recurrence, compute_sequence
+from user_service.contrib.meetings.models.origins import (
+    DEFAULT_DURATION,
+    ApiBooking,
+    DetachedDate,
+    Origin,
+    OriginalDate,
+    PageBooking,
+    Poll,
+)
+from user_service.contrib.meetings.models.participant import MAX_PARTICIPANTS, Owner, Participant
+from user_service.contrib.meetings.models.reservation import (
+    Reservation,
+    ReservationState,
+    decode_reservations,
+    encode_reservations,
+    split_reservations,
+)
+from user_service.contrib.meetings.models.times import Hours, Slot, hours_to_intervals, move_slot, round_to_day
+
+__all__ = [
+    "DEFAULT_DURATION",
+    "EVENT_STATES",
+    "MAX_PARTICIPANTS",
+    "MAX_PAST_SCHEDULES",
+    "RETENTION",
+    "WEEKDAY_EVENT_RETENTION",
+    "ApiBooking",
+    "CanceledMeeting",
+    "DetachedDate",
+    "Event",
+    "EventAggregate",
+    "EventChanges",
+    "EventInput",
+    "EventState",
+    "FormerEmail",
+    "Hours",
+    "Meeting",
+    "MovedDate",
+    "Origin",
+    "OriginalDate",
+    "Owner",
+    "PageBooking",
+    "Participant",
+    "PastSchedule",
+    "Poll",
+    "Recurrence",
+    "Reservation",
+    "ReservationState",
+    "ResponseInput",
+    "ResponseInterval",
+    "Series",
+    "Shift",
+    "Slot",
+    "apply_changes",
+    "compute_expiry",
+    "compute_sequence",
+    "decode_reservations",
+    "encode_reservations",
+    "get_changed_fields",
+    "hours_to_intervals",
+    "move_slot",
+    "round_to_day",
+    "split_reservations",
+]

@@ -1,0 +1,64 @@
+"""What becomes of a declined response when its poll is reopened: marked hours return, without the declined time.
+
+A week does not return, because its user may have stopped sharing it. Nor does a response that its author has deleted.
+"""
+
+from collections.abc import Iterable, Iterator
+from dataclasses import replace
+from datetime import date
+
+from common.domain import week
+from common.domain.timezones import get_timezone, to_local
+from user_service.contrib.meetings.models.aggregate import EventAggregate
+from user_service.contrib.meetings.models.event import Event
+from user_service.contrib.meetings.models.participant import MAX_PARTICIPANTS, Participant
+from user_service.contrib.meetings.models.times import Hours, Slot
+
+
+def with_declined_hours(event: Event, participant: Participant) -> Participant:
+    """Return the record of a participant who declines the event's meetings, which may move before it is reopened."""
+    if event.poll is None or participant.is_user:
+        return participant
+    return replace(participant, declined_hours=add_meeting_hours({}, event, event.meetings, participant.timezone))
+
+
+def add_meeting_hours(marks: Hours, event: Event, meetings: Iterable[Slot], timezone: str) -> Hours:
+    """Return `marks`, which are in `timezone`, with the hours of these meetings of a poll."""
+    hours = dict(marks)
+    for day, quarters in _iter_local_quarters(event, meetings, timezone):
+        key = str(day) if event.get_poll().dates else week.DAYS[day.weekday()]
+        hours[key] = hours.get(key, week.NEVER) | quarters
+    return hours
+
+
+def without_return(aggregate: EventAggregate, name: str) -> EventAggregate:
+    """Keep the response of this declined participant from returning when the poll is reopened."""
+    return aggregate.map_participants(lambda other: replace(other, declined_hours={}) if other.name == name else other)
+
+
+def reopen(old: EventAggregate, event: Event) -> EventAggregate:
+    """Return the aggregate with `event`, in which all declines have ended."""
+    new = old.with_event(replace(event, withdrawn_names=(), decline_records=()))
+    for declined in old.declined_participants.values():
+        if declined.declined_hours and len(new.participants) < MAX_PARTICIPANTS:
+            hours = _subtract(declined.hours, declined.declined_hours)
+            if_needed = _subtract(declined.if_needed, declined.declined_hours)
+            new = new.with_returned(replace(declined, hours=hours, if_needed=if_needed))
+    return new.map_participants(lambda participant: replace(participant, absences=(), declined_hours={}))
+
+
+def _iter_local_quarters(event: Event, meetings: Iterable[Slot], timezone: str) -> Iterator[tuple[date, int]]:
+    """Yield the parts of the meetings, each as a local date and a bitmask. A whole day is its date in every zone."""
+    tz = get_timezone(timezone)
+    for start, end in meetings:
+        if day := event.all_day_date((start, end)):
+            yield day, week.ALL_DAY
+            continue
+        for minute in (*range(start, end, week.QUARTER_MINUTES), end - 1):
+            local = to_local(minute, tz)
+            quarter = (local.hour * 60 + local.minute) // week.QUARTER_MINUTES
+            yield local.date(), week.day_from_range(quarter, quarter + 1)
+
+
+def _subtract(hours: Hours, removed: Hours) -> Hours:
+    return {day: rest for day, quarters in hours.items() if (rest := quarters & ~removed.get(day, week.NEVER))}

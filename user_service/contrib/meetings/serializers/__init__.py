@@ -1,0 +1,1 @@
+"""Serializers that polls and bookings share."""

@@ -1,0 +1,1 @@
+"""Use cases of meetings, shared by the APIs, the pages and the commands."""

@@ -1,0 +1,323 @@
+"""Remove deleted users from events, and update the emails of users in events.
+
+The functions with `**kwargs` are receivers of `user_service.signals`. They do not release the reservations of a deleted
+user or of an old email. If a change of email is interrupted, the next attempt needs them to find the user's events.
+They are deleted later, together with the user.
+"""
+
+import re
+import time
+from collections.abc import Callable, Collection, Iterator, Mapping
+from dataclasses import dataclass, field, replace
+from functools import partial
+from typing import Any, TypeVar, cast
+
+from django.conf import settings
+from django.utils import timezone
+from django.utils.translation import gettext, override
+
+from common.domain.intervals import FOREVER
+from user_service.contrib.meetings import store
+from user_service.contrib.meetings.formatting import format_truncated_list
+from user_service.contrib.meetings.identifiers import REVOKED_KEY, hash_key, normalize_name
+from user_service.contrib.meetings.links import build_event_url
+from user_service.contrib.meetings.models import Event, EventAggregate, FormerEmail, Origin, Participant
+from user_service.contrib.meetings.services.reserved_time import get_reserved_events, sync_reservations_now
+from user_service.contrib.meetings.signals import event_users_changing
+from user_service.models import User
+from user_service.signals import ProgressTracker
+from user_service.store.connection import Transaction
+
+# Users who are being deleted, by email. None stands for an email whose user has already been deleted.
+DeletedUsers = Mapping[str, User | None]
+
+_Value = TypeVar("_Value")
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class UserChange:
+    """What a deletion or a new email changes in an event.
+
+    Attributes:
+        emails: The replacement of each email, or None if it is removed.
+        names: Likewise, for the names of participants.
+        titles: The replacement of a page booking's current title, even if that stays the same.
+        names_in_titles: The names to replace in its former titles, which emails still have.
+    """
+
+    emails: Mapping[str, str | None]
+    names: Mapping[str, str | None] = field(default_factory=dict)
+    titles: Mapping[str, str] = field(default_factory=dict)
+    names_in_titles: Mapping[str, str | None] = field(default_factory=dict)
+
+    def replace_title(self, title: str) -> str:
+        """Return what the current title or a former one becomes."""
+        if title in self.titles:
+            return self.titles[title]
+        for name, replacement in self.names_in_titles.items():
+            title = replace_name_in_title(title, name, replacement)
+        return title
+
+
+def delete_poll_index(*, user: User, **kwargs: Any) -> None:
+    if user.id:
+        store.delete_user_polls(user.id)
+
+
+def remove_from_all_events(
+    *, users: DeletedUsers, track: ProgressTracker, report: Callable[[str, str], None], **kwargs: Any
+) -> None:
+    """Remove users from all events. Report each event that continues without its organizer."""
+    users_by_id = {user.id: user for user in users.values() if user and user.id}
+    for event_id in _find_events([*users, *users_by_id], track):
+        aggregate = _update_event(event_id, partial(_remove_users, users))
+        if aggregate is None:
+            continue
+        event = aggregate.event
+        organizer = users_by_id.get(event.creator_id or "")
+        if organizer and (event.slot is None or event.upcoming_meetings(timezone.now())):
+            report(organizer.email, build_event_url(event))
+
+
+def remove_from_generated_title(event_id: str, name: str) -> None:
+    """Take a former attendee out of the default title of a booking, where a later deletion could not find them.
+
+    The delivery log changes too, so the others get no email about the new title. Former titles in the log lose the
+    name even if the current title was typed, and so stays.
+    """
+
+    def edit(aggregate: EventAggregate) -> tuple[EventAggregate, UserChange]:
+        event, title = aggregate.event, aggregate.event.title
+        names = [participant.name for participant in _get_all_participants(aggregate)]
+        if name in names:
+            return aggregate, UserChange(emails={})
+        if is_generated_title(title, [name, *names]):
+            title = _replace_names_in_title(title, {name: None}, aggregate.participants.values())
+        change = UserChange(emails={}, titles={event.title: title}, names_in_titles={name: None})
+        return aggregate.with_event(replace(event, title=title)), change
+
+    _update_event(event_id, edit)
+
+
+def change_email_in_meetings(*, old_user: User, new_user: User, **kwargs: Any) -> None:
+    """Change a user's email in all events in which they have a reservation."""
+    for event_id in get_reserved_events([old_user.email, new_user.email], 0, FOREVER):
+        _update_event(event_id, partial(_change_email, old_user, new_user.email))
+        # The reservations under the new email are a copy, which can lack a change that preceded the lock.
+        sync_reservations_now(event_id, [new_user.email])
+
+
+def change_email_in_all_events(*, old_user: User, new_user: User, track: ProgressTracker, **kwargs: Any) -> None:
+    """Change a user's email in all events."""
+    for event_id in _find_events([old_user.email], track):
+        aggregate = _update_event(event_id, partial(_change_email, old_user, new_user.email))
+        if aggregate and aggregate.event.slot:
+            sync_reservations_now(event_id)
+
+
+def get_current_email(event: Event, email: str, sent_at: int) -> str:
+    """Return the present address of whoever had `email` at `sent_at`, which is in seconds since the epoch."""
+    digest = hash_key(email)
+    for former in event.former_emails:
+        if former.digest == digest and sent_at <= former.replaced_at:
+            return former.current_email
+    return email
+
+
+def _find_events(values: Collection[str], track: ProgressTracker) -> Iterator[str]:
+    """Yield the ids of the events that contain one of these emails or user ids."""
+
+    def iter_pages() -> Iterator[list[str | None]]:
+        for event_ids in store.iter_id_pages():
+            matches = store.find_containing(event_ids, values)
+            yield [event_id if event_id in matches else None for event_id in event_ids]  # progress counts all of them
+
+    return filter(None, track(iter_pages(), "Events"))
+
+
+def _update_event(
+    event_id: str, edit: Callable[[EventAggregate], tuple[EventAggregate, UserChange]]
+) -> EventAggregate | None:
+    def edit_with_related_data(stored: EventAggregate) -> tuple[EventAggregate, list[Transaction]]:
+        aggregate, change = edit(stored)
+        results = event_users_changing.send(Event, event_id=event_id, change=change)
+        return aggregate, [cast("Transaction", result) for _receiver, result in results]
+
+    return store.update_for_user_change(event_id, edit_with_related_data)
+
+
+def _remove_users(users: DeletedUsers, aggregate: EventAggregate) -> tuple[EventAggregate, UserChange]:
+    event = aggregate.event
+    all_participants = _get_all_participants(aggregate)
+    removed = [participant for participant in all_participants if participant.email in users]
+    names = {participant.name for participant in removed}
+    # Another participant may have taken the name of one who declined.
+    names -= {participant.name for participant in all_participants if participant.email not in users}
+    change = UserChange(emails=dict.fromkeys(users), names=dict.fromkeys(names))
+    user_ids = {user.id for user in users.values() if user}
+
+    def edit(participant: Participant) -> Participant | None:
+        if participant.email in users:
+            return None
+        is_owned = participant.owner_id in user_ids or participant.owner_email in users
+        return participant.with_owner(None) if is_owned else participant
+
+    for user in filter(None, users.values()):
+        if _has_organizer_rights(user, aggregate):
+            aggregate = _revoke_organizer_key(aggregate, user)
+    if (booking := event.api_booking) and booking.booked_by_id in user_ids:
+        aggregate = aggregate.with_event(replace(aggregate.event, origin=replace(booking, booked_by_id=None)))
+    if event.upcoming_meetings(timezone.now()):
+        count = sum(participant.email in users for participant in aggregate.user_participants)
+        total = event.deleted_attendee_count + count
+        aggregate = aggregate.with_event(replace(aggregate.event, deleted_attendee_count=total))
+    return _apply_change(aggregate, change, edit)
+
+
+def _change_email(user: User, new_email: str, aggregate: EventAggregate) -> tuple[EventAggregate, UserChange]:
+    def is_this_user(participant: Participant) -> bool:
+        return (participant.email, participant.user_id) == (user.email, user.id)
+
+    # The email is also the participant's name in API bookings, and in some old page bookings (see `upgrades`).
+    is_named_by_email = any(
+        is_this_user(participant) and participant.name == user.email for participant in _get_all_participants(aggregate)
+    )
+    namesake = aggregate.get_participant(new_email)
+    # A participant may already have the new email as their name. In an API booking, that is a deleted user or a copy of
+    # this user, and is replaced. In other events it can be anyone, so the old name stays.
+    can_rename = is_named_by_email and (namesake is None or aggregate.event.api_booking)
+    change = UserChange(emails={user.email: new_email}, names={user.email: new_email} if can_rename else {})
+    old_digest = hash_key(user.email)
+
+    def edit(participant: Participant) -> Participant | None:
+        if can_rename and participant is namesake:
+            return None
+        if participant.unsubscribed_digest == old_digest:
+            participant = replace(participant, unsubscribed_digest=hash_key(new_email))
+        if (participant.owner_email, participant.owner_id) == (user.email, user.id):
+            participant = replace(participant, owner_email=new_email)
+        if not is_this_user(participant):
+            return participant
+        return replace(participant, email=new_email, name=new_email if can_rename else participant.name)
+
+    changed, change = _apply_change(aggregate, change, edit)
+    if changed == aggregate:
+        return aggregate, change
+    former_emails = (*changed.event.former_emails, FormerEmail(old_digest, new_email, int(time.time())))
+    return changed.with_event(replace(changed.event, former_emails=former_emails)), change
+
+
+def _get_all_participants(aggregate: EventAggregate) -> list[Participant]:
+    return [*aggregate.participants.values(), *aggregate.event.decline_records]
+
+
+def _has_organizer_rights(user: User, aggregate: EventAggregate) -> bool:
+    """Return whether the user created the event or, if that is not stored, responded with the organizer's key."""
+    event = aggregate.event
+    if event.creator_id:
+        return event.creator_id == user.id
+    # With ACCESS=open, an API client can use the organizer's key to add any user to a poll.
+    if event.rules.takes_responses and settings.IS_OPEN:
+        return False
+    return any(other.user_id == user.id and event.has_organizer_key(other) for other in aggregate.user_participants)
+
+
+def _revoke_organizer_key(aggregate: EventAggregate, organizer: User) -> EventAggregate:
+    """Revoke the organizer's key, also for the responses that were saved with it.
+
+    The organizer's id is stored as `creator_id`, so that `remove_from_all_events` can still find and report the event.
+    """
+    revoked = aggregate.with_organizer_key(REVOKED_KEY)
+    return revoked.with_event(replace(revoked.event, creator_id=organizer.id))
+
+
+def _apply_change(
+    aggregate: EventAggregate, change: UserChange, edit: Callable[[Participant], Participant | None]
+) -> tuple[EventAggregate, UserChange]:
+    """Apply `change` to the event and `edit` to each participant. Return the event, and `change` with its `titles`."""
+    event = aggregate.event
+
+    def update(participant: Participant) -> Participant | None:
+        edited = edit(participant)
+        if edited is None or edited.notification_email not in change.emails:
+            return edited
+        email = change.emails[edited.notification_email]
+        return replace(edited, notification_email=email or "", language=edited.language if email else "")
+
+    participants = {}
+    new_names = {}  # the new normalized name, by the old one
+    for old_name, participant in aggregate.participants.items():
+        if updated := update(participant):
+            if updated.name == participant.name:
+                new_name = old_name
+            elif event.api_booking:  # its participants are stored under their exact email
+                new_name = updated.name
+            else:
+                new_name = normalize_name(updated.name)
+            participants[new_name] = updated
+            new_names[old_name] = new_name
+
+    title = event.title
+    if event.rules.introduces_attendees:
+        title = _replace_names_in_title(title, change.names, participants.values())
+        change = replace(change, titles={event.title: title}, names_in_titles=change.names)
+
+    new_event = replace(
+        event,
+        title=title,
+        origin=_update_origin(event, new_names, change),
+        subscribers=_replace_keys(event.subscribers, change.emails),
+        response_thresholds=_replace_keys(event.response_thresholds, change.emails),
+        former_emails=tuple(
+            former._replace(current_email=email)
+            for former in event.former_emails
+            if (email := change.emails.get(former.current_email, former.current_email))
+        ),
+        withdrawn_names=tuple(_replace_keys(dict.fromkeys(event.withdrawn_names), change.names)),
+        decline_records=tuple(filter(None, map(update, event.decline_records))),
+    )
+    return replace(aggregate, event=new_event, participants=participants), change
+
+
+def _update_origin(event: Event, new_names: Mapping[str, str], change: UserChange) -> Origin:
+    """Return the event's origin with the names and emails in it changed."""
+    if (booking := event.api_booking) and booking.reply_to:
+        return replace(booking, reply_to=change.emails.get(booking.reply_to, booking.reply_to))
+    return event.with_required_names(new_names[name] for name in event.required_names if name in new_names).origin
+
+
+def _replace_keys(values: Mapping[str, _Value], replacements: Mapping[str, str | None]) -> dict[str, _Value]:
+    return {new_key: value for key, value in values.items() if (new_key := replacements.get(key, key))}
+
+
+def is_generated_title(title: str, names: Collection[str]) -> bool:
+    """Return whether a title only lists some of these names, and perhaps counts the others as in `and 2 more`."""
+    for name in sorted(names, key=len, reverse=True):  # a name can contain a comma and another name
+        title = replace_name_in_title(title, name, None)
+    return re.fullmatch(r"(\d+ \D+)?", title) is not None
+
+
+def _replace_names_in_title(title: str, names: Mapping[str, str | None], participants: Collection[Participant]) -> str:
+    """Return the title with these names replaced. If nothing remains of it, it lists the `participants`."""
+    if not participants:
+        return title
+    for name, replacement in names.items():
+        title = replace_name_in_title(title, name, replacement)
+    return title or format_truncated_list([participant.name for participant in participants])
+
+
+def replace_name_in_title(title: str, name: str, replacement: str | None) -> str:
+    """Replace or remove a name in a title such as `Ann, Ben and Cleo`, which is the default title of a booking."""
+    conjunctions = {"e"}  # `join_words` uses it instead of the Spanish "y" before some names
+    for language, _label in settings.LANGUAGES:
+        with override(language):
+            conjunctions.add(gettext("and"))
+    separator = "|".join([", ", *(f" {re.escape(conjunction)} " for conjunction in conjunctions)])
+    match = re.search(rf"(^|{separator})({re.escape(name)})($|{separator})", title)
+    if match is None:
+        return title
+    before, after = title[: match.start()], title[match.end() :]
+    left_separator, _name, right_separator = match.groups()
+    if replacement:
+        return f"{before}{left_separator}{replacement}{right_separator}{after}"
+    return f"{before}{right_separator}{after}" if before else after

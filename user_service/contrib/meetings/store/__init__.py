@@ -1,0 +1,62 @@
+"""Events in Redis: one hash per event, with a field for the event and one for each participant.
+
+A hash is updated atomically and expires as a whole, so no part of an event can be left behind.
+
+An event and the reservations of its users cannot be updated in one step. So every write that affects reservations also
+adds the event to the reservation queue (see `leases.py`). The same write adds the event to the outbox of the
+notifications app.
+"""
+
+from user_service.contrib.meetings.store.canceled import erase_canceled_meeting, get_canceled_meeting
+from user_service.contrib.meetings.store.hashes import count_participants
+from user_service.contrib.meetings.store.leases import (
+    LEASE_SECONDS,
+    Lease,
+    acquire_lease,
+    extend_lease,
+    get_stalled_event_ids,
+    release_lease,
+)
+from user_service.contrib.meetings.store.polls import (
+    add_user_poll,
+    delete_user_polls,
+    get_user_poll_ids,
+)
+from user_service.contrib.meetings.store.reads import (
+    find_containing,
+    get,
+    get_events,
+    get_many,
+    get_or_none,
+    get_revisions,
+    iter_id_pages,
+    iter_many,
+)
+from user_service.contrib.meetings.store.writes import delete, save_local_times, update, update_for_user_change
+
+__all__ = [
+    "LEASE_SECONDS",
+    "Lease",
+    "acquire_lease",
+    "add_user_poll",
+    "count_participants",
+    "delete",
+    "delete_user_polls",
+    "erase_canceled_meeting",
+    "extend_lease",
+    "find_containing",
+    "get",
+    "get_canceled_meeting",
+    "get_events",
+    "get_many",
+    "get_or_none",
+    "get_revisions",
+    "get_stalled_event_ids",
+    "get_user_poll_ids",
+    "iter_id_pages",
+    "iter_many",
+    "release_lease",
+    "save_local_times",
+    "update",
+    "update_for_user_change",
+]

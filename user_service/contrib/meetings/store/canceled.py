@@ -1,0 +1,74 @@
+"""Canceled meetings: a small hash that outlives a deleted event, so that its page and feed can show that."""
+
+import orjson
+from django.utils import timezone
+
+from user_service.contrib.meetings.models import CanceledMeeting, EventAggregate, compute_expiry
+from user_service.contrib.meetings.store.hashes import REVISION_FIELD, fetch_hashes
+from user_service.store import keys
+from user_service.store.connection import Command, command, write
+
+_CREATOR_FIELD = "creator"
+_KEY_FIELD = "key"
+_MEETING_FIELD = "meeting"
+_UNSCHEDULED_FIELD = "unscheduled"
+
+
+def get_canceled_meeting(event_id: str) -> CanceledMeeting | None:
+    """Return what remains of a deleted event that had a page."""
+    [fields] = fetch_hashes(keys.canceled_meeting(event_id))
+    if not fields:
+        return None
+    key_digest = fields.get(_KEY_FIELD, b"").decode()
+    canceled = CanceledMeeting(int(fields[REVISION_FIELD]), fields[_CREATOR_FIELD].decode(), key_digest)
+    if _MEETING_FIELD not in fields:
+        return canceled._replace(was_scheduled=_UNSCHEDULED_FIELD not in fields)
+    meeting = orjson.loads(fields[_MEETING_FIELD])
+    return canceled._replace(
+        title=meeting["title"],
+        slot=tuple(meeting["slot"]),
+        timezone=meeting["timezone"],
+        repeat=meeting["repeat"],
+        moved_slots=tuple(map(tuple, meeting.get("moved", ()))),
+    )
+
+
+def build_canceled_commands(aggregate: EventAggregate, *, by_organizer: bool) -> list[Command]:
+    """Return the commands that record the deletion of an event, for its page and its feed. An API booking has none.
+
+    Only a cancellation `by_organizer` keeps the title and the time. An operator deletes an event to erase it.
+    """
+    event = aggregate.event
+    if not event.rules.has_page:
+        return []
+    key = keys.canceled_meeting(event.id)
+    canceled_by = event.creator_id if event.rules.organizer_must_attend and by_organizer else None
+    commands = [
+        command("HSET", key, REVISION_FIELD, aggregate.revision + 1, _CREATOR_FIELD, canceled_by or ""),
+        command("HSET", key, _KEY_FIELD, event.key_digest),
+    ]
+    if not event.slot:  # subscribed calendars may still have the meeting of a reopened poll, or its placeholder
+        commands.append(command("HSET", key, _UNSCHEDULED_FIELD, 1))
+    elif by_organizer:
+        now, regular = timezone.now(), event.regular
+        meeting = {
+            "title": _get_anonymous_title(aggregate),
+            "slot": regular.next_meeting(now),
+            "timezone": event.timezone,
+            "repeat": event.series.repeat if event.series else "",
+            "moved": sorted(set(event.upcoming_meetings(now)) - set(regular.meetings)),
+        }
+        commands.append(command("HSET", key, _MEETING_FIELD, orjson.dumps(meeting)))
+    return [*commands, command("EXPIREAT", key, compute_expiry(event, aggregate.changed_at))]
+
+
+def erase_canceled_meeting(event_id: str) -> None:
+    """Delete the title and the time of a canceled meeting. Its page still says that it was canceled."""
+    write(command("HDEL", keys.canceled_meeting(event_id), _MEETING_FIELD))
+
+
+def _get_anonymous_title(aggregate: EventAggregate) -> str:
+    """Return the title, unless it names a participant, as a default title does. Deleting a user does not edit it."""
+    participants = [*aggregate.participants.values(), *aggregate.event.decline_records]
+    title = aggregate.event.title
+    return "" if any(participant.name in title for participant in participants) else title

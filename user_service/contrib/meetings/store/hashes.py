@@ -1,0 +1,75 @@
+"""The layout of an event's Redis hash: its fields, and how they are decoded and written."""
+
+from collections.abc import Mapping, Sequence
+from typing import Any
+
+from common.api.exceptions import UnknownEvent
+from common.domain.group import name_sort_key
+from user_service.contrib.meetings.models import EventAggregate, Participant, compute_expiry
+from user_service.contrib.meetings.store.codec import decode_event, encode_event
+from user_service.store import keys
+from user_service.store.connection import Command, command, run_all
+
+EVENT_FIELD = "event"
+REVISION_FIELD = "revision"
+_CHANGED_AT_FIELD = "changed_at"
+_PARTICIPANT_PREFIX = "person:"
+
+# The replies that Redis commands must have for a write to proceed.
+Conditions = dict[Command, Any]
+
+
+def fetch_hashes(*hash_keys: str) -> list[dict[str, bytes]]:
+    replies = run_all([command("HGETALL", key) for key in hash_keys])
+    return [{name.decode(): value for name, value in fields.items()} for fields in replies]
+
+
+def decode_aggregate(event_id: str, fields: Mapping[str, bytes], default: EventAggregate | None) -> EventAggregate:
+    if not fields:
+        if default is None:
+            raise UnknownEvent
+        return default
+    names = sorted((name for name in fields if name.startswith(_PARTICIPANT_PREFIX)), key=name_sort_key)
+    participants = {name.removeprefix(_PARTICIPANT_PREFIX): Participant.decode(fields[name]) for name in names}
+    event = decode_event(event_id, fields[EVENT_FIELD])
+    return EventAggregate(event, participants, int(fields[REVISION_FIELD]), int(fields[_CHANGED_AT_FIELD]))
+
+
+def diff_fields(old: EventAggregate, new: EventAggregate) -> dict[str, bytes | None]:
+    """Return the new value of each hash field that must be written. None deletes the field."""
+    changed_fields: dict[str, bytes | None] = {}
+    for name in {**old.participants, **new.participants}:
+        participant = new.participants.get(name)
+        if participant != old.participants.get(name):
+            changed_fields[f"{_PARTICIPANT_PREFIX}{name}"] = participant.encode() if participant else None
+    only_participants_changed = changed_fields and old.is_saved and new.event == old.event
+    if not only_participants_changed:
+        changed_fields[EVENT_FIELD] = encode_event(new.event)
+    return changed_fields
+
+
+def build_save_commands(
+    old: EventAggregate, new: EventAggregate, changed_fields: Mapping[str, bytes | None]
+) -> list[Command]:
+    key = keys.event(old.event.id)
+    return [
+        *(command("HDEL", key, name) for name, value in changed_fields.items() if value is None),
+        *(command("HSET", key, name, value) for name, value in changed_fields.items() if value is not None),
+        command("HINCRBY", key, REVISION_FIELD, new.revision - old.revision),
+        command("HSET", key, _CHANGED_AT_FIELD, new.changed_at),
+        command("EXPIREAT", key, compute_expiry(new.event, new.changed_at)),
+    ]
+
+
+def if_revision_is(event_id: str, revision: int | str) -> Conditions:
+    return {command("HGET", keys.event(event_id), REVISION_FIELD): revision}
+
+
+def count_participants(event_ids: Sequence[str]) -> dict[str, int]:
+    """Return the number of participants by event id, without loading them."""
+    replies = run_all([command("HKEYS", keys.event(event_id)) for event_id in event_ids])
+    prefix = _PARTICIPANT_PREFIX.encode()
+    return {
+        event_id: sum(field.startswith(prefix) for field in fields)
+        for event_id, fields in zip(event_ids, replies, strict=True)
+    }

@@ -1,0 +1,136 @@
+"""Load and search events."""
+
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from dataclasses import replace
+
+import orjson
+
+from common.api.exceptions import UnknownEvent
+from common.domain.yielding import yield_often
+from user_service.contrib.meetings.models import Event, EventAggregate
+from user_service.contrib.meetings.store.codec import decode_event
+from user_service.contrib.meetings.store.hashes import EVENT_FIELD, REVISION_FIELD, decode_aggregate, fetch_hashes
+from user_service.contrib.meetings.upgrades.stored_events import (
+    may_have_email_names,
+    replace_email_names,
+    with_current_detached_dates,
+)
+from user_service.store import keys, users
+from user_service.store.connection import command, run_all, scan, script
+
+_EVENTS_PER_BATCH = 26  # a page of 100, and the event that shows whether another page follows, take four batches
+
+# Returns 1 if a value of the hash contains one of the arguments.
+_CONTAINS_SCRIPT = """
+local text = table.concat(redis.call('HVALS', KEYS[1]))
+for _, argument in ipairs(ARGV) do
+    if string.find(text, argument, 1, true) then return 1 end
+end
+return 0
+"""
+
+
+def get(event_id: str, default: EventAggregate | None = None) -> EventAggregate:
+    """Return an event with its participants, or else `default`.
+
+    Raises:
+        UnknownEvent: There is no such event, and no default.
+    """
+    [fields] = fetch_hashes(keys.event(event_id))
+    return to_visible(decode_aggregate(event_id, fields, default))
+
+
+def get_or_none(event_id: str) -> EventAggregate | None:
+    try:
+        return get(event_id)
+    except UnknownEvent:
+        return None
+
+
+def get_many(event_ids: Sequence[str]) -> list[EventAggregate]:
+    """Return the events that still exist, with their participants."""
+    return [aggregate for aggregate in iter_many(event_ids) if aggregate]
+
+
+def iter_many(event_ids: Sequence[str], expected_count: int | None = None) -> Iterator[EventAggregate | None]:
+    """Yield the event for each id, or None. Loads them in batches, as the caller proceeds.
+
+    No batch is larger than `expected_count`, the number of events after which the caller will probably stop.
+    """
+    size = min(expected_count or _EVENTS_PER_BATCH, _EVENTS_PER_BATCH)
+    user_ids: dict[str, str] = {}
+    for first in range(0, len(event_ids), size):
+        batch = event_ids[first : first + size]
+        hashes = zip(batch, fetch_hashes(*map(keys.event, batch)), strict=True)
+        stored = {
+            event_id: decode_aggregate(event_id, fields, None) for event_id, fields in yield_often(hashes) if fields
+        }
+        user_ids |= _get_user_ids(stored.values(), known=user_ids)
+        for event_id in batch:
+            yield to_visible(stored[event_id], user_ids) if event_id in stored else None
+
+
+def get_events(event_ids: Sequence[str]) -> list[Event]:
+    """Return the events that still exist, without their participants."""
+    replies = run_all([command("HGET", keys.event(event_id), EVENT_FIELD) for event_id in event_ids])
+    events = []
+    for event_id, raw in zip(event_ids, replies, strict=True):
+        if raw:
+            event = decode_event(event_id, raw)
+            if may_have_email_names(event):
+                event = get(event_id, default=EventAggregate(event)).event
+            events.append(event)
+    return events
+
+
+def iter_id_pages() -> Iterator[list[str]]:
+    """Yield the ids of all events in pages, in no particular order, from all nodes of a cluster.
+
+    An id can be yielded twice, and an event that is created during the scan may be missing.
+    """
+    for page in scan(keys.EVENT_PATTERN):
+        yield [key.rpartition(":")[2] for key in page]
+
+
+def get_revisions(event_ids: Sequence[str]) -> dict[str, int | None]:
+    """Return the revision of each event, or None if it does not exist."""
+    replies = run_all([command("HGET", keys.event(event_id), REVISION_FIELD) for event_id in event_ids])
+    return {event_id: int(reply) if reply else None for event_id, reply in zip(event_ids, replies, strict=True)}
+
+
+def find_containing(event_ids: Sequence[str], values: Collection[str]) -> set[str]:
+    """Return those events in which any stored string equals one of `values`. Redis searches, so this loads no event."""
+    json_strings = [orjson.dumps(value) for value in values]
+    replies = run_all([script(_CONTAINS_SCRIPT, [keys.event(event_id)], *json_strings) for event_id in event_ids])
+    return {event_id for event_id, is_found in zip(event_ids, replies, strict=True) if is_found}
+
+
+def to_visible(stored: EventAggregate, user_ids: Mapping[str, str] | None = None) -> EventAggregate:
+    """Return a stored event as callers see and edit it. See `without_deleted_users` for `user_ids`."""
+    return with_current_detached_dates(replace_email_names(without_deleted_users(stored, user_ids)), get_events)
+
+
+def without_deleted_users(aggregate: EventAggregate, user_ids: Mapping[str, str] | None = None) -> EventAggregate:
+    """Hide participants whose user was deleted. The next update of the event removes them from Redis.
+
+    `user_ids` has the current id of each participating user by email, if the caller has already looked them up.
+    """
+    if user_ids is None:
+        user_ids = _get_user_ids([aggregate], known={})
+    participants = {
+        name: participant
+        for name, participant in aggregate.participants.items()
+        if not participant.is_user or user_ids.get(participant.email) == participant.user_id
+    }
+    if len(participants) == len(aggregate.participants):
+        return aggregate
+    event = aggregate.event.with_required_names(participants.keys() & aggregate.event.required_names)
+    hidden_count = len(aggregate.participants) - len(participants)
+    return replace(aggregate, event=event, participants=participants, hidden_count=hidden_count)
+
+
+def _get_user_ids(aggregates: Iterable[EventAggregate], known: Mapping[str, str]) -> dict[str, str]:
+    """Look up the participating users, except those who are `known`. A record grows with its user's meetings."""
+    participants = (participant for aggregate in aggregates for participant in aggregate.user_participants)
+    emails = {participant.email for participant in participants if known.get(participant.email) != participant.user_id}
+    return users.get_ids(sorted(emails)) if emails else {}

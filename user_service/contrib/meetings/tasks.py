@@ -1,0 +1,69 @@
+"""Background tasks that repair events and reservations. They are receivers of the worker's signals."""
+
+from collections import defaultdict
+from collections.abc import Callable, Sequence
+from contextlib import suppress
+from functools import cache
+from typing import Any
+
+from common.api.exceptions import UnknownEvent
+from common.clock import current_minute
+from user_service.contrib.calendars import store as calendar_store
+from user_service.contrib.meetings import store
+from user_service.contrib.meetings.exceptions import TooManyEventChanges
+from user_service.contrib.meetings.models import ReservationState, decode_reservations
+from user_service.contrib.meetings.services.reserved_time import sync_reservations
+from user_service.exceptions import UserLocked
+from user_service.models import User
+
+
+def sync_stalled_reservations(**kwargs: Any) -> None:
+    """Finish the reservation syncs that failed requests have left behind."""
+    for event_id in store.get_stalled_event_ids():
+        sync_reservations(event_id)
+
+
+def apply_timezone_rules(should_continue: Callable[[], bool], **kwargs: Any) -> None:
+    """Save the meetings that new rules of a time zone have shifted, so that reservations and emails follow.
+
+    This scans all events, because a poll of guests has no reservations.
+    """
+    for event_ids in store.iter_id_pages():
+        if not should_continue():
+            return
+        for event_id in store.save_local_times(event_ids):
+            # Every update saves the shift first, so a competing request or a command with a lock does it too.
+            with suppress(UnknownEvent, UserLocked, TooManyEventChanges):
+                store.update(event_id, lambda same: same)
+                sync_reservations(event_id)
+
+
+def release_orphaned(page: Sequence[User], **kwargs: Any) -> None:
+    """Release the reservations that no event accounts for, for one page of users."""
+    now = current_minute()
+    get_aggregate = cache(store.get_or_none)
+    users_by_email = {user.email: user for user in page if user.sync_status}  # the others have no calendars
+    emails_by_event: dict[str, set[str]] = defaultdict(set)
+    for email, calendar in calendar_store.get_reservations_calendars(list(users_by_email)).items():
+        user = users_by_email[email]
+        reservations = decode_reservations(calendar.reservations)
+        # An event that holds a slot may not be saved yet. If its process has died, the stalled sync releases it.
+        holding_event_ids = {
+            reservation.event_id for reservation in reservations if reservation.state is ReservationState.HELD
+        }
+        for reservation in reservations:
+            if reservation.end <= now or reservation.event_id in holding_event_ids:
+                continue
+            aggregate = get_aggregate(reservation.event_id)
+            if aggregate is None or reservation.slot not in aggregate.slots_for_user(email, user.id, user.timezone):
+                emails_by_event[reservation.event_id].add(email)
+    for event_id, emails in emails_by_event.items():
+        sync_reservations(event_id, emails)
+
+
+def move_all_day_reservations(user: User, **kwargs: Any) -> None:
+    """Move a user's all-day reservations to the days of their new time zone.
+
+    The old slots no longer match the event, so they count as orphaned, and the sync replaces them.
+    """
+    release_orphaned([user])
