@@ -4,8 +4,8 @@ from django.apps import AppConfig
 from django.core.checks import register
 from django.utils.autoreload import autoreload_started, file_changed
 
-from common.autoreload import restart_for_translations, watch_cached_files
-from common.checks import check_allowed_hosts, check_production, check_public_urls
+from common.config.checks import check_allowed_hosts, check_production, check_public_urls
+from common.server.autoreload import restart_for_translations, watch_cached_files
 
 
 class CommonConfig(AppConfig):

@@ -15,9 +15,9 @@ from django.conf import settings
 from requests.adapters import HTTPAdapter
 from urllib3.exceptions import IncompleteRead
 
-from common import downstream, request_context
+from common import request_context
 from common.api import authentication
-from common.api.exceptions import (
+from common.exceptions import (
     PROBLEM_MEDIA_TYPE,
     PROBLEM_TYPE_PREFIX,
     APIProblem,
@@ -26,8 +26,9 @@ from common.api.exceptions import (
     GatewayTimeout,
     ServiceUnavailable,
 )
+from common.monitoring import downstream
+from common.monitoring.health import HEALTHY, UNHEALTHY
 
-HEALTHY, UNHEALTHY = "healthy", "unhealthy"
 CONNECT_SECONDS = 0.5
 MAX_RESPONSE_BYTES = 64 * 1024 * 1024
 # A keep-alive connection always reaches the same replica. Closing it after every nth request spreads the load over all

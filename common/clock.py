@@ -2,6 +2,8 @@
 
 import time
 
+YEAR_SECONDS = 365 * 24 * 60 * 60
+
 
 def current_minute() -> int:
     """Return the current time in minutes since the epoch, rounded down."""

@@ -6,8 +6,7 @@ from drf_spectacular.utils import extend_schema_field
 from rest_framework import serializers
 
 from common.api.serializers import ServiceSerializer
-from common.clients import HEALTHY, UNHEALTHY
-from common.health import HealthReport
+from common.monitoring.health import HEALTHY, UNHEALTHY, HealthReport
 
 
 class WarningSerializer(ServiceSerializer):

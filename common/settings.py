@@ -6,9 +6,12 @@ from typing import Any
 
 from django.utils.translation import to_language
 
-from common import __version__, env, log, staticfiles
+from common import __version__
 from common.api.limits import MAX_CALENDAR_BYTES
-from common.optional_apps import is_enabled
+from common.config import env
+from common.config.optional_apps import is_enabled
+from common.monitoring import log
+from common.web import staticfiles
 
 # In production, a service refuses to start with development settings (see checks.py).
 PRODUCTION = env.boolean("PRODUCTION", default=False)
@@ -16,7 +19,7 @@ DEBUG = env.boolean("DEBUG", default=False)
 if DEBUG:
     # W2Meet signs nothing, so it needs no key. But Django's error pages read every setting, and fail on an empty one.
     SECRET_KEY = secrets.token_urlsafe()
-DEFAULT_EXCEPTION_REPORTER_FILTER = "common.debug.URLMaskingFilter"
+DEFAULT_EXCEPTION_REPORTER_FILTER = "common.server.debug.URLMaskingFilter"
 ALLOWED_HOSTS = env.string_list(
     "ALLOWED_HOSTS", "localhost,127.0.0.1,[::1],user-service,availability-service,suggestion-service"
 )
@@ -35,19 +38,19 @@ INSTALLED_APPS = [
 ]
 APPEND_SLASH = False  # paths end without a slash
 MIDDLEWARE = [
-    "common.middleware.StaticVersionMiddleware",
+    "common.server.middleware.StaticVersionMiddleware",
     "whitenoise.middleware.WhiteNoiseMiddleware",
-    "common.middleware.ObservabilityMiddleware",
-    "common.middleware.CommonMiddleware",
-    "common.middleware.LoadSheddingMiddleware",
-    "common.middleware.SecurityHeadersMiddleware",
+    "common.server.middleware.ObservabilityMiddleware",
+    "common.server.middleware.CommonMiddleware",
+    "common.server.middleware.LoadSheddingMiddleware",
+    "common.server.middleware.SecurityHeadersMiddleware",
     # Protects the forms of pages. REST framework's views are exempt and check the Origin header themselves.
     "django.middleware.csrf.CsrfViewMiddleware",
 ]
 # Optional middleware goes after the access log, and before anything that can respond.
-_OPTIONAL_MIDDLEWARE_INDEX = MIDDLEWARE.index("common.middleware.ObservabilityMiddleware") + 1
+_OPTIONAL_MIDDLEWARE_INDEX = MIDDLEWARE.index("common.server.middleware.ObservabilityMiddleware") + 1
 if not IS_OPEN:
-    MIDDLEWARE.insert(_OPTIONAL_MIDDLEWARE_INDEX, "common.middleware.AuditMiddleware")
+    MIDDLEWARE.insert(_OPTIONAL_MIDDLEWARE_INDEX, "common.server.middleware.AuditMiddleware")
 # Web pages of these other origins may call the API with a token, but never with a cookie.
 if CORS_ALLOWED_ORIGINS := env.origins("ALLOWED_ORIGINS"):
     INSTALLED_APPS.append("corsheaders")
@@ -66,7 +69,7 @@ SILENCED_SYSTEM_CHECKS = [
 _TEMPLATE_BUILTINS = [
     "common.web.templatetags.form_identity",
     "common.web.templatetags.language",
-    "common.staticfiles",
+    "common.web.staticfiles",
     "django.templatetags.i18n",
     "django.templatetags.static",
 ]
@@ -130,8 +133,11 @@ REST_FRAMEWORK: dict[str, Any] = {
     "DEFAULT_AUTHENTICATION_CLASSES": [],
     "DEFAULT_PERMISSION_CLASSES": [],
     "UNAUTHENTICATED_USER": None,
-    "DEFAULT_PARSER_CLASSES": ["common.api.parsers.JSONParser", "common.api.parsers.FormParser"],
-    "DEFAULT_RENDERER_CLASSES": ["common.api.renderers.JSONRenderer", "common.api.renderers.BrowsableAPIRenderer"],
+    "DEFAULT_PARSER_CLASSES": ["common.api.parsers.JSONParser", "common.api.browsable.parsers.FormParser"],
+    "DEFAULT_RENDERER_CLASSES": [
+        "common.api.renderers.JSONRenderer",
+        "common.api.browsable.renderers.BrowsableAPIRenderer",
+    ],
     "DEFAULT_CONTENT_NEGOTIATION_CLASS": "common.api.negotiation.ContentNegotiation",
     "DEFAULT_SCHEMA_CLASS": "common.api.auto_schema.ServiceAutoSchema",
     "EXCEPTION_HANDLER": "common.api.handlers.problem_exception_handler",

@@ -22,16 +22,16 @@ from rest_framework.exceptions import APIException, NotFound
 from rest_framework.request import Request
 from rest_framework.response import Response
 
-from common import metrics, request_context
+from common import request_context
 from common.api import authentication
-from common.api.exceptions import InvalidRequest, WrappedAPIError
+from common.api.browsable.parsers import FORM_LIMIT_ERRORS, build_form_limit_error
 from common.api.handlers import problem_response
 from common.api.negotiation import HTML_MEDIA_TYPE
-from common.api.parsers import FORM_LIMIT_ERRORS, build_form_limit_error
 from common.api.renderers import JSONRenderer, PrometheusRenderer
 from common.api.views import PublicView, ServiceView
-from common.clients import HEALTHY
-from common.health import get_health_report
+from common.exceptions import InvalidRequest, WrappedAPIError
+from common.monitoring import metrics
+from common.monitoring.health import HEALTHY, get_health_report
 from common.serializers import HealthSerializer, LiveSerializer
 from common.web import i18n, views
 from common.web import links as web_links

@@ -1,5 +1,5 @@
 """The WSGI application of suggestion-service."""
 
-from common.wsgi import load_application
+from common.server.wsgi import load_application
 
 application = load_application("suggestion_service.settings")

@@ -3,8 +3,8 @@
 from contextlib import suppress
 
 from common.api.emails import normalize_email
-from common.api.exceptions import ServiceUnavailable
-from common.audit import AuditObject
+from common.exceptions import ServiceUnavailable
+from common.monitoring.audit import AuditObject
 from user_service.store import users
 
 

@@ -7,7 +7,7 @@ from http import HTTPStatus
 from django.utils.translation import gettext, gettext_lazy
 from rest_framework.exceptions import PermissionDenied
 
-from common.api.exceptions import APIProblem, Conflict, ServiceUnavailable, format_names
+from common.exceptions import APIProblem, Conflict, ServiceUnavailable, format_names
 from user_service.access.crypto import PREFIX as SECRET_PREFIX
 from user_service.access.models import Token
 from user_service.models import MAX_OVERRIDES

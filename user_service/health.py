@@ -9,8 +9,8 @@ from typing import Any, NamedTuple
 from django.conf import settings
 from django.utils.module_loading import import_string
 
-from common.api.exceptions import ServiceUnavailable
-from common.redis_url import CLUSTER
+from common.config.redis_url import CLUSTER
+from common.exceptions import ServiceUnavailable
 from user_service.exceptions import RedisRejected
 from user_service.store import keys, locks
 from user_service.store.connection import (

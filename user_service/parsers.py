@@ -4,8 +4,8 @@ from typing import IO, Any
 
 from rest_framework.parsers import BaseParser
 
-from common import ical
 from common.api.parsers import read_limited
+from common.ical import files as ical
 from user_service.ical.reader import parse_availability
 
 # Enough for the largest file that W2Meet exports. Parsing more would delay other requests.

@@ -11,8 +11,8 @@ from rest_framework.authentication import BaseAuthentication
 from rest_framework.exceptions import AuthenticationFailed, NotAuthenticated
 from rest_framework.request import Request
 
-from common.api.exceptions import DeniedForEveryAccount
-from common.downstream import get_downstream_client
+from common.exceptions import DeniedForEveryAccount
+from common.monitoring.downstream import get_downstream_client
 
 AUTH_HEADER = "Authorization"
 AUTH_SCHEME = "Bearer"

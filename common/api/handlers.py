@@ -21,7 +21,10 @@ from rest_framework.views import APIView, exception_handler
 
 from common import request_context
 from common.api import authentication
-from common.api.exceptions import (
+from common.api.limits import MAX_ERRORS
+from common.api.negotiation import wants_html
+from common.api.renderers import JSONRenderer
+from common.exceptions import (
     PROBLEM_MEDIA_TYPE,
     PROBLEM_TYPE_PREFIX,
     DownstreamClientError,
@@ -29,9 +32,6 @@ from common.api.exceptions import (
     flatten_errors,
     format_error,
 )
-from common.api.limits import MAX_ERRORS
-from common.api.negotiation import wants_html
-from common.api.renderers import JSONRenderer
 
 _MAX_ERRORS_IN_DETAIL = 5
 

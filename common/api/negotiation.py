@@ -10,7 +10,7 @@ from rest_framework.renderers import BaseRenderer
 from rest_framework.request import Request
 from rest_framework.settings import api_settings
 
-from common.api.exceptions import PROBLEM_MEDIA_TYPE
+from common.exceptions import PROBLEM_MEDIA_TYPE
 
 HTML_MEDIA_TYPE = "text/html"
 # Generated clients accept the media types that an operation declares. For a 204, that is only the one of errors.

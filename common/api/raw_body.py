@@ -1,13 +1,26 @@
 """The body of a request, before any parser has read it."""
 
 from django.http import HttpRequest
+from rest_framework.exceptions import APIException
 from rest_framework.parsers import MultiPartParser
 from rest_framework.request import Request
 
 from common.api.limits import MAX_ECHOED_BYTES
-from common.body_reader import UnreadableBody
+from common.exceptions import WrappedAPIError
 
 METHODS_WITH_BODY = ("POST", "PUT", "PATCH")
+
+
+class UnreadableBody:
+    """Replaces a request body that could not be read. Reading it raises WrappedAPIError."""
+
+    def __init__(self, error: APIException) -> None:
+        self._error = error
+
+    def read(self, size: int = -1) -> bytes:
+        raise WrappedAPIError(self._error)
+
+    readline = read
 
 
 def get_body_length(request: HttpRequest) -> int:

@@ -12,7 +12,7 @@ from drf_spectacular.utils import (
     extend_schema_serializer,
 )
 
-from common.api.exceptions import PROBLEM_MEDIA_TYPE
+from common.exceptions import PROBLEM_MEDIA_TYPE
 
 _SCHEMA_PREFIX = "#/components/schemas/"
 SECURITY_SCHEME = "token"

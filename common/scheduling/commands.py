@@ -7,11 +7,11 @@ from http import HTTPStatus
 
 from django.core.management.base import CommandError
 
-from common import env
 from common.api import authentication
-from common.api.exceptions import DownstreamClientError
+from common.config import env
 from common.domain.group import EmptyReason, Segment
 from common.domain.timezones import weekday_name
+from common.exceptions import DownstreamClientError
 from common.management.base import ServiceCommand
 from common.scheduling.formatting import format_calendar_notes, format_empty_result, to_datetime
 from common.scheduling.models import CommonTime

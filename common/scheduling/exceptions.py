@@ -4,8 +4,8 @@ from http import HTTPStatus
 
 from rest_framework.exceptions import ErrorDetail
 
-from common.api.exceptions import APIProblem
 from common.domain.window import WindowError
+from common.exceptions import APIProblem
 
 TIMEZONE_REQUIRED_MESSAGE = "The attendees have different time zones. Specify the one in which the meetings recur."
 

@@ -10,7 +10,7 @@ from rest_framework.permissions import IsAuthenticated
 from rest_framework.request import Request
 
 from common.api import authentication
-from common.api.exceptions import WrappedAPIError
+from common.exceptions import WrappedAPIError
 
 
 class EventLinkPermission(IsAuthenticated):

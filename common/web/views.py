@@ -18,18 +18,18 @@ from django.views.decorators.gzip import gzip_page
 from django.views.generic import TemplateView
 from rest_framework.exceptions import APIException, PermissionDenied
 
-from common.api.exceptions import (
+from common.api.limits import MAX_BODY_BYTES, MAX_ECHOED_BYTES
+from common.api.raw_body import get_body_length
+from common.exceptions import (
     BodyTooLarge,
     DeniedForEveryAccount,
     ServiceUnavailable,
     flatten_errors,
     get_retry_after,
 )
-from common.api.limits import MAX_BODY_BYTES, MAX_ECHOED_BYTES
-from common.api.raw_body import get_body_length
-from common.middleware import CSP_SELF, set_security_headers
 from common.web.i18n import activate_english, activate_language, translate_message
 from common.web.links import LOGIN_PATH, NEXT_PARAM, get_public_origins
+from common.web.security import CSP_SELF, set_security_headers
 
 logger = logging.getLogger(__name__)
 

@@ -9,7 +9,7 @@ from contextlib import ExitStack, suppress
 import redis
 from redis.connection import parse_url
 
-from common.redis_url import STANDALONE, InvalidRedisURLError, RedisURL, parse_redis_url
+from common.config.redis_url import STANDALONE, InvalidRedisURLError, RedisURL, parse_redis_url
 from compose.launcher.config import HOST, REDIS, env_name
 
 CONNECT_TIMEOUT_SECONDS = 3

@@ -8,7 +8,7 @@ from urllib.parse import urlsplit
 
 from django.core.exceptions import ImproperlyConfigured
 
-from common import env
+from common.config import env
 
 COMPOSE_DIR = Path(__file__).resolve().parents[1]
 ROOT = COMPOSE_DIR.parent

@@ -14,9 +14,9 @@ from pathlib import Path
 
 import requests
 
-from common import env
-from common.optional_apps import is_enabled
-from common.redis_url import parse_redis_url
+from common.config import env
+from common.config.optional_apps import is_enabled
+from common.config.redis_url import parse_redis_url
 from compose.launcher import config
 from compose.launcher.checks import check_ports, check_redis, find_free_port
 from compose.launcher.config import COMPOSE_DIR, HOST, REDIS, ROOT, env_name

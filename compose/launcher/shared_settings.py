@@ -11,7 +11,7 @@ from contextlib import contextmanager, suppress
 from pathlib import Path
 from tempfile import NamedTemporaryFile
 
-from common import env
+from common.config import env
 from compose.launcher import config
 from compose.launcher.config import REDIS, ROOT, SERVICES, env_name, set_default
 from compose.launcher.data_dir import LOCK_FILE, create_data_dir, get_data_dir

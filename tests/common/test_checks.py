@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 
-from common.checks import check_allowed_hosts, check_production
+from common.config.checks import check_allowed_hosts, check_production
 from tests.support import commands
 from tests.support.servers import ROOT, TIMEOUT_SECONDS, Service
 from user_service.checks import check_redis_password

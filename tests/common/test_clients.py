@@ -10,8 +10,8 @@ from pathlib import Path
 import pytest
 
 from common import request_context
-from common.api.exceptions import BadGateway, DownstreamClientError, GatewayTimeout, ServiceUnavailable
 from common.clients import RECONNECT_EVERY, ServiceClient
+from common.exceptions import BadGateway, DownstreamClientError, GatewayTimeout, ServiceUnavailable
 from tests.support.servers import ROOT, eventually, free_port
 from tests.support.stub_server import (
     HOST,

@@ -5,8 +5,8 @@ from urllib.parse import urlsplit
 
 import pytest
 
-from common.debug import URLMaskingFilter
-from common.redis_url import parse_redis_url
+from common.config.redis_url import parse_redis_url
+from common.server.debug import URLMaskingFilter
 
 URL = "redis://user:secret@localhost/0"
 

@@ -9,7 +9,7 @@ from ipaddress import ip_network
 import pytest
 from django.core.exceptions import ImproperlyConfigured
 
-from common import env
+from common.config import env
 from tests.support.servers import ROOT
 
 NAME = "W2MEET_TEST"

@@ -4,7 +4,7 @@ import json
 import logging
 import sys
 
-from common.log import JsonFormatter
+from common.monitoring.log import JsonFormatter
 
 
 def line(message: str, *arguments: object, exc_info: bool = False) -> str:

@@ -3,8 +3,8 @@
 import pytest
 from django.core.exceptions import ImproperlyConfigured
 
-from common import optional_apps
-from common.optional_apps import OPTIONAL_APPS, parse_app_names
+from common.config import optional_apps
+from common.config.optional_apps import OPTIONAL_APPS, parse_app_names
 
 
 @pytest.fixture

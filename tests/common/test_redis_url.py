@@ -8,8 +8,8 @@ from typing import Any
 import pytest
 from django.core.exceptions import ImproperlyConfigured
 
-from common import env
-from common.redis_url import EXAMPLES, parse_redis_url
+from common.config import env
+from common.config.redis_url import EXAMPLES, parse_redis_url
 from tests.support.servers import ROOT
 
 SECRET = "s3cret"

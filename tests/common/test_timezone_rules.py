@@ -23,7 +23,7 @@ from tests.support.servers import ROOT
 )
 def test_newer_rules_of_the_system_get_one_warning(tmp_path: Path, file: str, content: str, warnings: int) -> None:
     (tmp_path / file).write_text(content)
-    script = "from common.timezone_rules import *; log_version(); warn_if_outdated()"
+    script = "from common.config.timezone_rules import *; log_version(); warn_if_outdated()"
     env = os.environ | {"PYTHONTZPATH": f"{tmp_path / 'missing'}:{tmp_path}"}
 
     result = subprocess.run(

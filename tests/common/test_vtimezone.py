@@ -7,10 +7,10 @@ import pytest
 from hypothesis import assume, given
 from hypothesis import strategies as st
 
-from common import ical
 from common.domain import timezones
 from common.domain.timezones import get_timezone
-from common.vtimezone import build_vtimezones
+from common.ical import files as ical
+from common.ical.vtimezone import build_vtimezones
 from tests.support import ical_parsers
 from tests.support.reference_model import DAY, dst_transitions, minute
 

@@ -6,8 +6,8 @@ monkey.patch_all()
 
 import sys
 
-from common.api.exceptions import APIProblem
 from common.clients import ServiceClient
+from common.exceptions import APIProblem
 
 
 def main(url: str, seconds: str) -> None:

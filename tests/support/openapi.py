@@ -8,7 +8,7 @@ import jsonschema_rs
 import yaml
 from rest_framework.test import APIClient
 
-from common.optional_apps import get_enabled_apps
+from common.config.optional_apps import get_enabled_apps
 
 FOLDER = Path(__file__).parent.parent
 RENEW = "If the change is intended, run `make schemas` and review the diff."

@@ -2,7 +2,7 @@
 
 import re
 
-from common.metrics import render_metrics
+from common.monitoring.metrics import render_metrics
 
 
 def count_round_trips() -> int:

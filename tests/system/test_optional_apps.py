@@ -11,7 +11,7 @@ import pytest
 import redis
 import requests
 
-from common.optional_apps import OPTIONAL_APPS
+from common.config.optional_apps import OPTIONAL_APPS
 from tests.support.commands import command, run
 from tests.support.servers import HOST, ROOT, Service, eventually, free_port
 from tests.support.worker import Worker

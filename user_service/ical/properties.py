@@ -6,7 +6,7 @@ from typing import NamedTuple
 
 from common.domain import week
 from common.domain.timezones import DAY, is_same_timezone
-from common.ical import WEEKDAYS
+from common.ical.files import WEEKDAYS
 from user_service.ical import components
 from user_service.ical.components import DEFAULT_TIMEZONE_PROPERTY, Component, Property
 from user_service.ical.tzid import resolve_user_timezone

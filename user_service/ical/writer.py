@@ -12,11 +12,11 @@ from zoneinfo import ZoneInfo
 
 from icalendar import Availability, Available, Calendar, vCalAddress, vRecur
 
-from common import ical
 from common.domain import timezones, week
 from common.domain.timezones import DAY, to_epoch_minutes
 from common.domain.window import END_OF_LAST_YEAR
-from common.vtimezone import build_vtimezones
+from common.ical import files as ical
+from common.ical.vtimezone import build_vtimezones
 from user_service.exceptions import TooManyIntervals
 from user_service.ical.components import DEFAULT_TIMEZONE_PROPERTY
 from user_service.models import Overrides, User, group_consecutive_dates

@@ -5,7 +5,7 @@ from typing import Any
 
 from django.core.management.base import CommandError
 
-from common.api.forms import TextFormat
+from common.api.browsable.forms import TextFormat
 from user_service.serializers.forms import WEEK_TEXT
 
 

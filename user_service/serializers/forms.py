@@ -9,7 +9,7 @@ from typing import Any
 from rest_framework.exceptions import ParseError
 from rest_framework.fields import empty
 
-from common.api.forms import TextFormat, WholeBody
+from common.api.browsable.forms import TextFormat, WholeBody
 from common.api.parsers import JSONParser
 from common.domain.week import DAYS
 from user_service.timeparse import parse_days, parse_ranges, parse_times

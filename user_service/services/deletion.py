@@ -5,7 +5,7 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from itertools import chain
 from typing import TypeVar
 
-from common.optional_apps import is_enabled
+from common.config.optional_apps import is_enabled
 from user_service import signals
 from user_service.access.models import Caller
 from user_service.exceptions import UnknownUser

@@ -11,7 +11,7 @@ from functools import partial
 
 from django.utils import timezone
 
-from common.api.exceptions import Conflict
+from common.exceptions import Conflict
 from user_service import signals
 from user_service.exceptions import CannotChangeEmail, EmailTaken, UnfinishedEmailChange, UnknownUser
 from user_service.models import Sharing, User

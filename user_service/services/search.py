@@ -4,8 +4,8 @@ import re
 import unicodedata
 from itertools import chain, islice
 
-from common.concurrency import acquire_heavy_request_permit
 from common.domain.yielding import yield_often
+from common.server.concurrency import acquire_heavy_request_permit
 from user_service.audit import identify_user
 from user_service.models import User
 from user_service.store import users

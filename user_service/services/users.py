@@ -6,7 +6,7 @@ from typing import Any
 from django.conf import settings
 
 from common.api.validators import validate_new_timezone
-from common.audit import add_request_object
+from common.monitoring.audit import add_request_object
 from common.web.i18n import get_language_tag
 from user_service.access.models import Caller, Scope
 from user_service.access.services.scopes import require_any_scope

@@ -10,7 +10,7 @@ from redis.connection import parse_url
 from redis.maint_notifications import MaintNotificationsConfig
 from redis.retry import Retry
 
-from common.redis_url import CLUSTER, SENTINEL, RedisURL
+from common.config.redis_url import CLUSTER, SENTINEL, RedisURL
 
 CLIENT_NAME = "w2meet"  # in CLIENT LIST and the slow log
 # Each Sentinel gets only this fraction of the timeout, so that there is time to try the next one if it hangs.

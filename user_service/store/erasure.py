@@ -10,7 +10,7 @@ import time
 import uuid
 from contextlib import suppress
 
-from common.api.exceptions import ServiceUnavailable
+from common.exceptions import ServiceUnavailable
 from user_service.exceptions import RedisRejected
 from user_service.store import keys
 from user_service.store.connection import command, run, script

@@ -7,7 +7,7 @@ import redis
 from django.conf import settings
 from django.utils.translation import gettext, gettext_lazy
 
-from common.api.exceptions import APIProblem, ServiceUnavailable
+from common.exceptions import APIProblem, ServiceUnavailable
 from user_service.exceptions import EmailChangeSuperseded, RedisRejected, UnknownRedisDatabase, UserLocked
 
 TIMEOUT_MESSAGE = gettext_lazy("Redis does not answer in time.")

@@ -22,7 +22,7 @@ from typing import NamedTuple
 
 import orjson
 
-from common.api.exceptions import ServiceUnavailable
+from common.exceptions import ServiceUnavailable
 from user_service.exceptions import EmailChangeSuperseded, UnfinishedEmailChange
 from user_service.store import keys
 from user_service.store.connection import (

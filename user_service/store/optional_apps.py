@@ -13,7 +13,7 @@ from collections.abc import Iterable, Iterator, Sequence
 
 import orjson
 
-from common.optional_apps import is_enabled
+from common.config.optional_apps import is_enabled
 from user_service.models import User
 from user_service.store import keys
 from user_service.store.connection import DEFAULT_ALIAS, Command, command, run, run_all, scan

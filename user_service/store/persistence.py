@@ -4,7 +4,7 @@ import time
 
 from redis import ResponseError
 
-from common.api.exceptions import ServiceUnavailable
+from common.exceptions import ServiceUnavailable
 from user_service.exceptions import RedisRejected
 from user_service.store import keys
 from user_service.store.connection import DEFAULT_ALIAS, HEALTH_ALIAS, command, run, run_on_primaries

@@ -16,8 +16,8 @@ from math import inf
 from django.conf import settings
 
 from common.api.emails import normalize_email
-from common.api.exceptions import ServiceUnavailable
-from common.redis_url import CLUSTER
+from common.config.redis_url import CLUSTER
+from common.exceptions import ServiceUnavailable
 from user_service.store import keys
 from user_service.store.connection import (
     DEFAULT_ALIAS,

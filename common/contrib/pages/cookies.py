@@ -8,8 +8,8 @@ from rest_framework.exceptions import ValidationError
 
 from common.api import authentication
 from common.api.emails import parse_email
+from common.clock import YEAR_SECONDS
 from common.domain import timezones
-from common.middleware import YEAR_SECONDS
 
 # Lets "My week" open the visitor's own week when there is no login. It is a convenience, not a credential, and all
 # services on a host share it.

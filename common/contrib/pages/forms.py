@@ -8,8 +8,8 @@ from typing import Any, ClassVar, TypeVar
 from django import forms
 from rest_framework.exceptions import APIException, Throttled, ValidationError
 
-from common.api.exceptions import APIProblem, Conflict, flatten_errors
 from common.api.serializers import StrictSerializer
+from common.exceptions import APIProblem, Conflict, flatten_errors
 from common.web.i18n import translate_message
 from common.web.views import format_exception
 

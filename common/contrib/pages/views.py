@@ -10,7 +10,6 @@ from django.conf import settings
 from django.http import HttpRequest, HttpResponse, HttpResponseRedirect, QueryDict
 
 from common.api.emails import normalize_email
-from common.api.exceptions import APIProblem, get_retry_after
 from common.contrib.pages import cookies
 from common.contrib.pages.fields import split_addresses
 from common.contrib.pages.queries import (
@@ -20,6 +19,7 @@ from common.contrib.pages.queries import (
     build_query_string,
     encode_params,
 )
+from common.exceptions import APIProblem, get_retry_after
 from common.scheduling.models import AvailabilityQuery
 from common.web.links import NEXT_PARAM, get_page_url
 from common.web.views import PageView, format_exception

@@ -16,8 +16,8 @@ from rest_framework.response import Response
 from rest_framework.status import is_success
 
 from common.api.emails import is_valid_email
-from common.api.exceptions import is_problem_document
 from common.api.views import ServiceView
+from common.exceptions import is_problem_document
 from common.web.links import get_service_url
 
 

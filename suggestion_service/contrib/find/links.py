@@ -10,10 +10,10 @@ from django.http import QueryDict
 from django.urls import reverse
 from rest_framework.settings import api_settings
 
-from common import ical
 from common.contrib.pages.queries import MAX_QUERY_STRING_LENGTH, build_modified_query_string, encode_params
 from common.domain.group import Segment
 from common.domain.timezones import DAY, format_rfc3339
+from common.ical import files as ical
 from common.scheduling.models import CommonTime, ResolvedQuery
 from common.scheduling.serializers.queries import MAX_ATTENDEES_IN_URL
 from suggestion_service.contrib.find.forms import RESCHEDULE_FIELDS, FindForm

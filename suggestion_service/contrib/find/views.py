@@ -10,9 +10,9 @@ from django.http import HttpRequest, HttpResponse, HttpResponseBase, HttpRespons
 from common.contrib.pages.cookies import get_visitor_timezone
 from common.contrib.pages.fields import split_addresses
 from common.contrib.pages.views import AvailabilityQueryView
-from common.middleware import set_security_headers
 from common.scheduling.models import AvailabilityQuery
 from common.web.links import get_page_url, get_public_origins
+from common.web.security import set_security_headers
 from suggestion_service.contrib.find.context import Visitor, build_result_context
 from suggestion_service.contrib.find.forms import FindForm
 from suggestion_service.services import suggest_meetings

@@ -3,7 +3,7 @@
 import pytest
 from rest_framework.test import APIClient
 
-from common import concurrency
+from common.server import concurrency
 from tests.support.factories import emails
 
 

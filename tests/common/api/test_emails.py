@@ -10,8 +10,8 @@ from hypothesis import strategies as st
 from rest_framework.exceptions import ValidationError
 
 from common.api.emails import EMAIL_MAX_LENGTH, normalize_email, parse_email, parse_stored_email
-from common.api.exceptions import flatten_errors
 from common.api.fields import EmailListField
+from common.exceptions import flatten_errors
 
 
 def get_rejection(text: str) -> tuple[str, str]:

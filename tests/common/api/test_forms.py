@@ -7,8 +7,8 @@ import pytest
 from django.http import QueryDict
 from rest_framework.fields import empty
 
+from common.api.browsable.forms import FormBody, TextFormat, build_edit_form, build_submitted_form, parse_form
 from common.api.fields import BooleanField, EmailListField, IntegerField, ListField, TextField
-from common.api.forms import FormBody, TextFormat, build_edit_form, build_submitted_form, parse_form
 from common.api.serializers import StrictSerializer
 
 

@@ -9,8 +9,8 @@ from rest_framework.exceptions import ErrorDetail, ValidationError
 from rest_framework.test import APIClient
 
 from common.api.emails import MAX_EMAILS
-from common.api.exceptions import flatten_errors
 from common.api.limits import MAX_ERRORS
+from common.exceptions import flatten_errors
 from tests.support.pages import BROWSER
 from tests.support.problems import REQUIRED_MEMBERS
 from tests.support.servers import TIMEOUT_SECONDS, Service

@@ -11,10 +11,10 @@ from rest_framework.request import Request
 from rest_framework.response import Response
 from rest_framework.test import APIRequestFactory
 
-from common.api.curl import build_curl_command
-from common.api.exceptions import Conflict, ServiceUnavailable
-from common.api.offers import Offers
+from common.api.browsable.curl import build_curl_command
+from common.api.browsable.offers import Offers
 from common.api.views import ServiceView
+from common.exceptions import Conflict, ServiceUnavailable
 from tests.common.urls import EchoSerializer
 
 STORED, EXAMPLE = {"text": "Ann's $HOME; `id`"}, {"text": "made up"}

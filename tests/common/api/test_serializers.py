@@ -13,9 +13,9 @@ from rest_framework import serializers
 from rest_framework.exceptions import ErrorDetail, ValidationError
 
 from common.api.auto_schema import TextFieldExtension
-from common.api.exceptions import flatten_errors
 from common.api.fields import IntegerField, ListField, TextField
 from common.api.serializers import Errors, ServiceSerializer, StrictSerializer
+from common.exceptions import flatten_errors
 
 
 class PrefixedField(TextField):

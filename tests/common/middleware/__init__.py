@@ -1,1 +1,1 @@
-"""Tests of common.middleware."""
+"""Tests of common.server.middleware."""

@@ -8,11 +8,11 @@ from typing import Any
 import pytest
 from rest_framework.test import APIClient
 
-from common import concurrency
-from common.api.exceptions import Overloaded
-from common.concurrency import MAX_HEAVY_REQUESTS, acquire_heavy_request_permit, release_permit
 from common.domain.yielding import yield_often
-from common.middleware import SMALL_BODY_BYTES, SMALL_RESPONSE_BYTES
+from common.exceptions import Overloaded
+from common.server import concurrency
+from common.server.concurrency import MAX_HEAVY_REQUESTS, acquire_heavy_request_permit, release_permit
+from common.server.middleware import SMALL_BODY_BYTES, SMALL_RESPONSE_BYTES
 
 LARGE = {"text": "a", "emails": ["ann@example.org"] * (SMALL_BODY_BYTES // 16)}
 

@@ -6,7 +6,7 @@ import pytest
 from django.http import HttpResponse
 from rest_framework.test import APIClient
 
-from common.middleware import set_security_headers
+from common.web.security import set_security_headers
 from tests.support.pages import BROWSER
 
 SECURITY_HEADERS = {"Content-Security-Policy", "X-Content-Type-Options", "X-Frame-Options", "Referrer-Policy"}

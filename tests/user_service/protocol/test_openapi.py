@@ -2,7 +2,7 @@
 
 from rest_framework.test import APIClient
 
-from common.optional_apps import is_enabled
+from common.config.optional_apps import is_enabled
 from tests.support import openapi
 
 

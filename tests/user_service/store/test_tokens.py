@@ -5,7 +5,7 @@ from datetime import UTC, datetime, timedelta
 import django_redis
 import pytest
 
-from common.api.exceptions import ServiceUnavailable
+from common.exceptions import ServiceUnavailable
 from tests.support.redis_data import unwritable
 from tests.support.user_requests import CreateUser
 from user_service.access.models import Token

@@ -14,8 +14,8 @@ import pytest
 import requests
 from rest_framework.test import APIClient
 
-from common.api.exceptions import ServiceUnavailable
-from common.redis_url import parse_redis_url
+from common.config.redis_url import parse_redis_url
+from common.exceptions import ServiceUnavailable
 from compose.launcher import conda_forge
 from tests.support.commands import run
 from tests.support.servers import HOST, Redis, Service, free_port

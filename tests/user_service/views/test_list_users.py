@@ -11,7 +11,7 @@ from urllib.parse import urlencode
 import pytest
 from rest_framework.test import APIClient
 
-from common import concurrency
+from common.server import concurrency
 from tests.support.commands import call
 from tests.support.problems import get_field_errors
 from tests.support.threads import call_concurrently

@@ -7,7 +7,7 @@ from django.utils.translation import gettext_noop
 from rest_framework.exceptions import PermissionDenied
 
 from common.api import authentication
-from common.audit import add_request_object
+from common.monitoring.audit import add_request_object
 from user_service.access.models import Caller, Scope
 from user_service.audit import look_up_user
 from user_service.exceptions import SignUpDisabled

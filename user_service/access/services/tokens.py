@@ -12,9 +12,9 @@ from django.utils import timezone
 from django.utils.translation import gettext_lazy
 from rest_framework.exceptions import AuthenticationFailed, Throttled
 
-from common import audit
 from common.api import authentication
-from common.api.exceptions import ServiceUnavailable
+from common.exceptions import ServiceUnavailable
+from common.monitoring import audit
 from common.web.i18n import get_language_tag
 from user_service.access.crypto import generate_secret, hash_secret, is_well_formed
 from user_service.access.models import Caller, CallerProfile, DescendantPolicy, IssuedToken, Token

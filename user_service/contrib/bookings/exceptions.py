@@ -2,7 +2,7 @@
 
 from http import HTTPStatus
 
-from common.api.exceptions import APIProblem
+from common.exceptions import APIProblem
 
 
 class UnknownBooking(APIProblem):

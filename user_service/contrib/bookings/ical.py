@@ -4,7 +4,7 @@ from collections.abc import Sequence
 
 from icalendar import Calendar
 
-from common import ical
+from common.ical import files as ical
 from user_service.contrib.meetings.ical import (
     add_subscription_properties,
     build_meeting,

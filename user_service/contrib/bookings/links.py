@@ -4,7 +4,7 @@ from urllib.parse import quote
 
 from django.http import HttpRequest
 
-from common import ical
+from common.ical import files as ical
 from user_service.contrib.meetings.links import build_public_url
 from user_service.models import User
 

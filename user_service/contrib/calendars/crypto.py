@@ -10,8 +10,8 @@ import orjson
 from cryptography.fernet import Fernet, InvalidToken, MultiFernet
 from django.conf import settings
 
-from common.api.exceptions import APIProblem
-from common.env import KEYGEN_COMMAND
+from common.config.env import KEYGEN_COMMAND
+from common.exceptions import APIProblem
 from user_service.contrib.calendars.models import Calendar, CalendarCredentials
 from user_service.contrib.calendars.sandbox.exceptions import UserActionRequired
 from user_service.models import User

@@ -2,7 +2,7 @@
 
 import threading
 
-from common.api.exceptions import ServiceUnavailable
+from common.exceptions import ServiceUnavailable
 from user_service.store.erasure import attempt_rewrite
 
 DELAY_SECONDS = 60  # from the first request, so there is at most one rewrite in this time

@@ -2,7 +2,7 @@
 
 from http import HTTPStatus
 
-from common.api.exceptions import APIProblem, Conflict
+from common.exceptions import APIProblem, Conflict
 from user_service.contrib.calendars.models import MAX_CALENDARS
 
 

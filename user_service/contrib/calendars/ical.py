@@ -2,8 +2,8 @@
 
 from icalendar import Calendar, FreeBusy, vCalAddress, vPeriod
 
-from common import ical
 from common.domain.timezones import from_epoch_minutes
+from common.ical import files as ical
 from user_service.contrib.calendars.services import BusyTimes
 
 

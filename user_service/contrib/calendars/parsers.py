@@ -5,9 +5,9 @@ from typing import IO, Any
 from rest_framework.exceptions import ParseError
 from rest_framework.parsers import BaseParser
 
-from common import ical
 from common.api.limits import MAX_CALENDAR_BYTES
 from common.api.parsers import read_limited
+from common.ical import files as ical
 from user_service.contrib.calendars.sandbox.files import looks_like_calendar
 
 

@@ -1,6 +1,6 @@
 """Settings of the calendars app."""
 
-from common import env
+from common.config import env
 
 # The interval between two syncs of a calendar. Jitter is added.
 CALENDAR_SECONDS = env.seconds("CALENDAR_SECONDS", 15 * 60.0)

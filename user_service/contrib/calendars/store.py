@@ -9,9 +9,9 @@ from dataclasses import replace
 from itertools import chain
 from typing import Any, NamedTuple
 
-from common.api.exceptions import Conflict
 from common.domain.intervals import merge, pack
 from common.domain.yielding import yield_often
+from common.exceptions import Conflict
 from user_service.contrib.calendars.coverage import summarize_sync_status
 from user_service.contrib.calendars.exceptions import TooManyCalendars, UnknownCalendar
 from user_service.contrib.calendars.models import (

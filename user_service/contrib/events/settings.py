@@ -1,6 +1,6 @@
 """Settings of events."""
 
-from common import env
+from common.config import env
 
 # Who may create events if ACCESS=token.
 EVENTS = env.choice("EVENTS", "users", choices=("users", "everyone", "nobody"))

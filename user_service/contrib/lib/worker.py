@@ -13,8 +13,8 @@ from contextlib import suppress
 
 from django.dispatch import Signal
 
-from common import timezone_rules
-from common.api.exceptions import ServiceUnavailable
+from common.config import timezone_rules
+from common.exceptions import ServiceUnavailable
 from user_service.contrib.lib import heartbeat
 from user_service.store import users
 

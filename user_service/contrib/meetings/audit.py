@@ -4,7 +4,7 @@ import hashlib
 import re
 
 from common.api.fields import BOOKING_ID_PATTERN, to_event_id
-from common.audit import AuditObject
+from common.monitoring.audit import AuditObject
 from user_service.contrib.meetings.models import Event
 
 _DIGEST_LENGTH = 12

@@ -6,7 +6,7 @@ from django.utils.text import format_lazy
 from django.utils.translation import gettext, gettext_lazy
 from rest_framework.exceptions import NotAuthenticated
 
-from common.api.exceptions import APIProblem, Conflict, ServiceUnavailable
+from common.exceptions import APIProblem, Conflict, ServiceUnavailable
 from user_service.contrib.meetings.formatting import format_truncated_list
 from user_service.contrib.meetings.models import MAX_PARTICIPANTS
 

@@ -6,10 +6,10 @@ from django.utils.translation import gettext
 from icalendar import Calendar, Component, vDuration
 from icalendar import Event as VEvent
 
-from common import ical
 from common.domain import timezones
 from common.domain.timezones import DAY, EPOCH
-from common.vtimezone import build_vtimezones
+from common.ical import files as ical
+from common.ical.vtimezone import build_vtimezones
 from user_service.contrib.meetings.links import build_event_url
 from user_service.contrib.meetings.models import (
     CanceledMeeting,

@@ -10,7 +10,7 @@ from django.utils import timezone
 from django.utils.translation import gettext
 from rest_framework.exceptions import APIException, PermissionDenied
 
-from common.api.exceptions import DeniedForEveryAccount
+from common.exceptions import DeniedForEveryAccount
 from user_service.access.models import Caller, Scope
 from user_service.access.services.scopes import reject_outsider
 from user_service.access.services.tokens import enforce_rate_limit

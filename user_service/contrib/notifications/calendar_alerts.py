@@ -13,11 +13,11 @@ from urllib.parse import quote
 
 from django.utils.translation import gettext, override
 
-from common import ical
 from common.api.emails import to_ascii_email
 from common.clock import current_minute
+from common.config.optional_apps import is_enabled
 from common.domain.timezones import DAY_MINUTES, get_timezone, to_local
-from common.optional_apps import is_enabled
+from common.ical import files as ical
 from common.web.formatting import format_day, format_time_of_day
 from common.web.i18n import BRITISH, translate_message
 from user_service.audit import identify_user

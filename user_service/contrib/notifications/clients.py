@@ -15,7 +15,7 @@ from urllib.parse import unquote
 from django.conf import settings
 from requests.utils import DEFAULT_CA_BUNDLE_PATH
 
-from common.api.exceptions import ServiceUnavailable
+from common.exceptions import ServiceUnavailable
 
 CONNECT_TIMEOUT_SECONDS = 60  # applies to each reply up to and including the login
 # The server may scan a message for spam. A shorter timeout would cause duplicates (RFC 5321, section 4.5.3.2).

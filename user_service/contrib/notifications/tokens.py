@@ -6,7 +6,7 @@ from typing import Any
 import orjson
 from cryptography.fernet import InvalidToken
 
-from common.api.exceptions import UnknownEvent
+from common.exceptions import UnknownEvent
 from user_service.contrib.calendars.crypto import get_fernet
 
 

@@ -14,8 +14,8 @@ from authlib.integrations.requests_client import OAuth2Session
 from django.conf import settings
 from jwt import PyJWKSet
 
-from common import downstream
-from common.api.exceptions import ServiceUnavailable
+from common.exceptions import ServiceUnavailable
+from common.monitoring import downstream
 from user_service.contrib.lib.http import fetch_json_object, is_outage, limit_session
 from user_service.contrib.openid.exceptions import PROVIDER_DOWN_MESSAGE, ProviderMisconfigured
 

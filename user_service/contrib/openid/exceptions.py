@@ -5,7 +5,7 @@ from http import HTTPStatus
 
 from django.utils.translation import gettext, gettext_lazy
 
-from common.api.exceptions import APIProblem, ServiceUnavailable
+from common.exceptions import APIProblem, ServiceUnavailable
 
 PROVIDER_DOWN_MESSAGE = gettext_lazy("Your login provider does not answer.")
 

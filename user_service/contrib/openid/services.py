@@ -14,10 +14,10 @@ from django.http import HttpRequest, HttpResponse
 from django.utils.translation import gettext
 from rest_framework.exceptions import APIException, NotFound
 
-from common import downstream
 from common.api.authentication import set_cookie
-from common.api.exceptions import BadGateway, ServiceUnavailable
-from common.middleware import YEAR_SECONDS
+from common.clock import YEAR_SECONDS
+from common.exceptions import BadGateway, ServiceUnavailable
+from common.monitoring import downstream
 from user_service.contrib.lib.http import is_outage
 from user_service.contrib.lib.oauth import consume_oauth_callback, start_oauth_flow
 from user_service.contrib.openid.clients import DOWNSTREAM_NAME, build_oauth_session, get_provider_client

@@ -1,6 +1,6 @@
 """Settings for OpenID Connect."""
 
-from common import env
+from common.config import env
 
 # The OpenID provider whose access tokens are accepted, and the audience that they must have.
 OIDC_ISSUER = env.issuer("OIDC_ISSUER")

@@ -5,7 +5,7 @@ from django.utils.translation import gettext
 from rest_framework.exceptions import PermissionDenied
 
 from common.api.emails import normalize_email
-from common.api.exceptions import DeniedForEveryAccount
+from common.exceptions import DeniedForEveryAccount
 from user_service.access.models import Scope
 from user_service.access.permissions import get_caller
 from user_service.access.services.scopes import require_any_scope

@@ -8,7 +8,7 @@ from django.core.management.base import CommandError, CommandParser
 from django.utils.module_loading import import_string
 
 from common.api.emails import normalize_email
-from common.api.exceptions import ServiceUnavailable
+from common.exceptions import ServiceUnavailable
 from common.management.base import ServiceCommand
 from user_service.audit import identify_user
 from user_service.exceptions import UnknownUser

@@ -12,7 +12,7 @@ import pytest
 import redis
 from cryptography.fernet import Fernet
 
-from common.redis_url import parse_redis_url
+from common.config.redis_url import parse_redis_url
 from tests.access.contrib.lifecycle.team import Team
 from tests.support.crashes import Primaries
 from tests.support.mail_server import MailServer

@@ -19,8 +19,8 @@ from urllib.parse import urlencode
 import pytest
 from django.core.management import CommandError, call_command
 
-from common.api.exceptions import ServiceUnavailable
 from common.domain.intervals import FOREVER
+from common.exceptions import ServiceUnavailable
 from tests.access.contrib.lifecycle.team import BOB_NAME, CYD, ROBERT, ROOM, Team, at, browse, read_comparable_data
 from tests.support.access import ANN, BOB, ROOT
 from tests.support.commands import call, get_audit_lines

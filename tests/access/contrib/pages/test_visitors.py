@@ -9,7 +9,7 @@ import pytest
 from django.test import Client, RequestFactory
 from rest_framework.exceptions import PermissionDenied
 
-from common.api.exceptions import Conflict
+from common.exceptions import Conflict
 from tests.support.access import ANN, BOB, ROOT, APIRequest, CreateToken, auth_headers
 from tests.support.event_pages import press
 from user_service.access.authentication import authenticate_token

@@ -145,7 +145,7 @@ def test_segments_of_a_series_have_the_event_zones_and_preferred_times(client: A
 
 
 def test_long_query_about_an_event_is_queued(client: APIClient, event: str, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("common.concurrency.MAX_WAITING", 0)
+    monkeypatch.setattr("common.server.concurrency.MAX_WAITING", 0)
 
     assert_problem(client.get("/availability/common", {"event": event, "end": "2030-02-01"}), 503, code="overloaded")
 

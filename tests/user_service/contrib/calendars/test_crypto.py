@@ -9,8 +9,8 @@ from typing import Any
 import pytest
 from cryptography.fernet import Fernet
 
-from common.api.exceptions import APIProblem
-from common.env import KEYGEN_COMMAND
+from common.config.env import KEYGEN_COMMAND
+from common.exceptions import APIProblem
 from tests.support.calendar_reader import USER
 from user_service.contrib.calendars.crypto import DECRYPTION_FAILED, decrypt_credentials, encrypt_credentials
 from user_service.contrib.calendars.models import Calendar

@@ -14,7 +14,7 @@ from django.test import override_settings
 from prometheus_client.parser import text_string_to_metric_families
 from rest_framework.test import APIClient
 
-from common.metrics import render_metrics
+from common.monitoring.metrics import render_metrics
 from tests.support.calendar_api import WORK, calendar, event, put, sync_again, sync_due
 from tests.support.commands import call
 from tests.support.stub_server import StubServer, respond_with

@@ -10,7 +10,7 @@ import django_redis
 import pytest
 from rest_framework.test import APIClient
 
-from common import concurrency
+from common.server import concurrency
 from tests.support.commands import call
 from tests.support.problems import assert_problem
 from tests.support.user_requests import CreateUser, query_availability

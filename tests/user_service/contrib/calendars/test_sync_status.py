@@ -10,8 +10,8 @@ import pytest
 import time_machine
 from rest_framework.test import APIClient
 
+from common.config.optional_apps import get_enabled_apps
 from common.domain.sync_status import CalendarSyncStatus
-from common.optional_apps import get_enabled_apps
 from tests.support.calendar_api import WORK, calendar, event, put, sync_due
 from tests.support.stub_server import StubServer, respond_with
 from user_service.contrib.calendars import store

@@ -9,7 +9,7 @@ import django_redis
 import pytest
 
 from common.clock import current_minute
-from common.optional_apps import get_enabled_apps
+from common.config.optional_apps import get_enabled_apps
 from tests.support.caldav_servers import PASSWORD, USERNAME, Radicale
 from tests.support.calendar_api import (
     CALENDARS,

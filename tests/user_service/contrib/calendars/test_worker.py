@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 
-from common.api.exceptions import ServiceUnavailable
+from common.exceptions import ServiceUnavailable
 from tests.support.commands import call
 from user_service.contrib.lib import worker
 from user_service.models import User

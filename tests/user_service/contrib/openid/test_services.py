@@ -12,7 +12,7 @@ import pytest
 import time_machine
 from django.test import Client
 
-from common.api.exceptions import APIProblem, BadGateway, ServiceUnavailable
+from common.exceptions import APIProblem, BadGateway, ServiceUnavailable
 from tests.support.provider import (
     AUDIENCE,
     CLIENT_ID,

@@ -16,7 +16,7 @@ from cryptography.hazmat.primitives.asymmetric import rsa
 from rest_framework.exceptions import AuthenticationFailed
 
 from common.api import authentication
-from common.api.exceptions import ServiceUnavailable
+from common.exceptions import ServiceUnavailable
 from tests.support.provider import (
     AUDIENCE,
     DISCOVERY,

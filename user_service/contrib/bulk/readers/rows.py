@@ -5,7 +5,7 @@ from collections.abc import Callable
 from rest_framework.exceptions import APIException, ParseError
 
 from common.api.emails import is_valid_email, parse_email
-from common.api.exceptions import flatten_errors
+from common.exceptions import flatten_errors
 from user_service.contrib.bulk.models import ImportRow
 from user_service.contrib.bulk.readers.encoding import NOT_UTF_8_MESSAGE
 from user_service.contrib.bulk.serializers import UserImportSerializer

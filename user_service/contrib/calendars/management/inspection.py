@@ -5,9 +5,9 @@ from typing import Any
 from zoneinfo import ZoneInfo
 
 from common.clock import current_minute
+from common.config.optional_apps import is_enabled
 from common.domain.intervals import Interval
 from common.domain.timezones import format_rfc3339, get_timezone
-from common.optional_apps import is_enabled
 from user_service.contrib.calendars import store
 from user_service.contrib.calendars.health import OVERDUE, is_overdue
 from user_service.contrib.calendars.models import (

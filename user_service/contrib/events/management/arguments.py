@@ -5,8 +5,8 @@ from argparse import ArgumentParser
 from collections.abc import Mapping
 from typing import Any
 
-from common.api.exceptions import UnknownEvent
 from common.api.fields import BOOKING_ID_PATTERN, to_event_id
+from common.exceptions import UnknownEvent
 from user_service.contrib.meetings import store
 from user_service.contrib.meetings.identifiers import BOOKING_ID_PREFIX, derive_booking_event_id
 from user_service.contrib.meetings.models import EventAggregate

@@ -7,7 +7,7 @@ from datetime import date, datetime
 from django.utils import timezone
 from django.utils.translation import gettext
 
-from common.api.exceptions import Conflict, InvalidRequest
+from common.exceptions import Conflict, InvalidRequest
 from user_service.contrib.meetings import store
 from user_service.contrib.meetings.models import Event, EventAggregate, Participant, Series, Slot, change_rules
 from user_service.contrib.meetings.models.change_rules import Gains, IfBusy

@@ -10,11 +10,11 @@ from icalendar import Calendar
 from rest_framework.request import Request
 from rest_framework.response import Response
 
-from common import ical
 from common.api.etags import add_variant
-from common.api.exceptions import UnknownEvent
 from common.api.schema import ETAG_HEADER, no_content, with_etag
 from common.api.views import ServiceView
+from common.exceptions import UnknownEvent
+from common.ical import files as ical
 from user_service.contrib.events.authentication import get_credentials
 from user_service.contrib.events.serializers.events import (
     ChangedRevisionsSerializer,

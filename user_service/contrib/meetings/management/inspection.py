@@ -4,11 +4,11 @@ from collections.abc import Collection, Sequence
 from typing import Any, NamedTuple
 from zoneinfo import ZoneInfo
 
-from common.api.exceptions import format_names
 from common.clock import current_minute
 from common.domain import group
 from common.domain.intervals import Interval, intersect, merge, subtract
 from common.domain.timezones import get_timezone, to_local
+from common.exceptions import format_names
 from user_service.audit import identify_user
 from user_service.contrib.calendars import store as calendar_store
 from user_service.contrib.calendars.models import is_reservations_calendar

@@ -11,8 +11,8 @@ from rest_framework import serializers
 from rest_framework.exceptions import ValidationError
 from rest_framework.fields import empty
 
+from common.api.browsable.forms import TextFormat
 from common.api.fields import BufferField, ChoiceField, ListField, RFC3339Field
-from common.api.forms import TextFormat
 from common.api.serializers import IgnoredField, ServiceSerializer, StrictSerializer
 from common.domain.recurrence import FREQUENCIES
 from common.domain.timezones import to_epoch_minutes

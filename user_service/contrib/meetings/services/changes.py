@@ -8,7 +8,7 @@ from functools import partial
 
 from django.utils import timezone
 
-from common.api.exceptions import format_names
+from common.exceptions import format_names
 from user_service.contrib.meetings import store
 from user_service.contrib.meetings.exceptions import LeaseLost, NotFree, ReservationConflict, TooManyEventChanges
 from user_service.contrib.meetings.identifiers import normalize_name

@@ -7,11 +7,11 @@ from datetime import date
 from django.utils import timezone
 from django.utils.translation import gettext
 
-from common.api.exceptions import Conflict, UnknownEvent
 from common.api.fields import to_event_id
 from common.domain.intervals import subtract
 from common.domain.timezones import to_local
 from common.domain.window import MAX_SERIES_DAYS
+from common.exceptions import Conflict, UnknownEvent
 from user_service.contrib.meetings import store
 from user_service.contrib.meetings.models import Event, EventAggregate, MovedDate, Series, Slot, change_rules
 from user_service.contrib.meetings.models.change_rules import IfBusy, Outcome

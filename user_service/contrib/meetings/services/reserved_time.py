@@ -24,11 +24,11 @@ from contextlib import suppress
 from dataclasses import dataclass
 from functools import partial
 
-from common.api.exceptions import ServiceUnavailable
 from common.clock import current_minute
 from common.domain.intervals import FOREVER, Intervals, intersect, merge, subtract
 from common.domain.timezones import MINUTE, get_timezone
 from common.domain.yielding import yield_often
+from common.exceptions import ServiceUnavailable
 from user_service.contrib.calendars import store as calendar_store
 from user_service.contrib.calendars.copies import SHORTEST_DAY_MINUTES, exclude_copies
 from user_service.contrib.calendars.models import RESERVATIONS_CALENDAR, Calendar

@@ -12,7 +12,7 @@ from django.utils import timezone
 from django.utils.translation import gettext
 from rest_framework.exceptions import PermissionDenied
 
-from common.api.exceptions import Conflict
+from common.exceptions import Conflict
 from user_service.access.models import Scope
 from user_service.contrib.meetings.exceptions import NotFree, OrganizerCannotDecline, UnknownParticipant
 from user_service.contrib.meetings.identifiers import normalize_name

@@ -7,10 +7,10 @@ from django.utils import timezone
 from django.utils.translation import gettext
 from rest_framework.exceptions import ErrorDetail, ValidationError
 
-from common.api.exceptions import Conflict
 from common.domain.intervals import subtract
 from common.domain.recurrence import MAX_WEEKDAY_ORDINAL, MONTHLY, weekday_ordinal
 from common.domain.timezones import to_epoch_minutes, to_local
+from common.exceptions import Conflict
 from user_service.contrib.meetings.exceptions import OutsideHours
 from user_service.contrib.meetings.formatting import format_time_with_zone
 from user_service.contrib.meetings.models import Event, EventAggregate

@@ -3,8 +3,8 @@
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from common.api.exceptions import UnknownEvent
 from common.domain.group import name_sort_key
+from common.exceptions import UnknownEvent
 from user_service.contrib.meetings.models import EventAggregate, Participant, compute_expiry
 from user_service.contrib.meetings.store.codec import decode_event, encode_event
 from user_service.store import keys

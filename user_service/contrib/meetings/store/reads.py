@@ -5,8 +5,8 @@ from dataclasses import replace
 
 import orjson
 
-from common.api.exceptions import UnknownEvent
 from common.domain.yielding import yield_often
+from common.exceptions import UnknownEvent
 from user_service.contrib.meetings.models import Event, EventAggregate
 from user_service.contrib.meetings.store.codec import decode_event
 from user_service.contrib.meetings.store.hashes import EVENT_FIELD, REVISION_FIELD, decode_aggregate, fetch_hashes

@@ -10,8 +10,8 @@ from functools import partial
 from django.utils import timezone
 from django.utils.translation import gettext
 
-from common.api.exceptions import UnknownEvent
 from common.domain.timezones import get_timezone, to_epoch_minutes, to_local
+from common.exceptions import UnknownEvent
 from common.web.formatting import format_day_and_time, join_words
 from user_service.contrib.meetings import store
 from user_service.contrib.meetings.models import Event, EventAggregate, Participant, change_rules

@@ -8,8 +8,8 @@ from typing import Any
 
 from django.utils import timezone
 
-from common.api.exceptions import UnknownEvent
 from common.clock import current_minute
+from common.exceptions import UnknownEvent
 from user_service.contrib.calendars import store as calendar_store
 from user_service.contrib.meetings import store
 from user_service.contrib.meetings.exceptions import NotFree

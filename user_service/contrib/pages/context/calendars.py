@@ -9,9 +9,9 @@ from zoneinfo import ZoneInfo
 from django.forms import Form
 from django.utils.translation import gettext, gettext_lazy
 
-from common.api.exceptions import ServiceUnavailable
 from common.clock import current_minute
 from common.domain.timezones import to_local
+from common.exceptions import ServiceUnavailable
 from user_service.contrib.calendars.connect.services import build_connect_path
 from user_service.contrib.calendars.coverage import compute_coverage
 from user_service.contrib.calendars.crypto import DECRYPTION_FAILED

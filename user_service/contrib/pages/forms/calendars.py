@@ -10,9 +10,9 @@ from django.core.validators import MaxLengthValidator
 from django.utils.translation import gettext, gettext_lazy
 from rest_framework.exceptions import APIException
 
-from common.api.exceptions import BodyTooLarge
 from common.api.limits import MAX_CALENDAR_BYTES
 from common.contrib.pages.forms import SerializerForm
+from common.exceptions import BodyTooLarge
 from common.web.views import format_exception
 from user_service.contrib.calendars.connect.providers import get_configured_kinds
 from user_service.contrib.calendars.connect.selection import get_selection_to_keep

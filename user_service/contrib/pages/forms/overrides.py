@@ -5,9 +5,9 @@ from collections.abc import Callable
 from django import forms
 from django.utils.translation import gettext, gettext_lazy
 
-from common.api.exceptions import PreconditionFailed
 from common.contrib.pages.forms import SerializerForm
 from common.contrib.pages.widgets import DateInput
+from common.exceptions import PreconditionFailed
 from user_service.etags import overrides_etag
 from user_service.models import Overrides, User
 from user_service.serializers.overrides import DateRangeSerializer, OverrideRangeInputSerializer

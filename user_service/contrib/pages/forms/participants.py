@@ -7,8 +7,8 @@ from zoneinfo import ZoneInfo
 from django import forms
 from django.utils.translation import gettext, gettext_lazy
 
-from common.api.exceptions import APIProblem
 from common.contrib.pages.forms import SerializerForm
+from common.exceptions import APIProblem
 from user_service.contrib.meetings.exceptions import NameTaken
 from user_service.contrib.meetings.models import Participant
 from user_service.contrib.pages.selection import Selection

@@ -13,10 +13,10 @@ from zoneinfo import ZoneInfo
 from django.http import QueryDict
 from django.utils.translation import gettext
 
-from common.api.exceptions import InvalidRequest
 from common.domain import timezones
 from common.domain.timezones import compute_meeting_end, from_local
 from common.domain.window import FIRST_YEAR, LAST_YEAR, MAX_SERIES_DAYS
+from common.exceptions import InvalidRequest
 from user_service.contrib.meetings.formatting import format_api_slot
 from user_service.contrib.meetings.models import MAX_PARTICIPANTS, Event, EventAggregate, Slot, change_rules
 from user_service.contrib.meetings.models.poll_needs import Needs

@@ -10,12 +10,12 @@ from django import forms
 from django.conf import settings
 from django.utils.translation import gettext, gettext_lazy
 
-from common.api.exceptions import Conflict, PreconditionFailed
 from common.contrib.pages.cells import format_cell, parse_cell
 from common.contrib.pages.fields import MultiEmailField
 from common.contrib.pages.forms import ConfirmationRequired, SerializerForm
 from common.contrib.pages.widgets import TimeZoneSelect
 from common.domain import timezones, week
+from common.exceptions import Conflict, PreconditionFailed
 from common.web.formatting import format_weekday
 from user_service.contrib.pages.serializers import EmailSerializer
 from user_service.etags import sharing_etag

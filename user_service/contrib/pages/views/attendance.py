@@ -8,7 +8,7 @@ from django.http import HttpRequest, HttpResponse
 from django.shortcuts import render
 from django.utils.translation import gettext, gettext_lazy
 
-from common.api.exceptions import Conflict
+from common.exceptions import Conflict
 from user_service.access.models import Caller
 from user_service.contrib.events.services.participants import remove_participant
 from user_service.contrib.meetings import store as event_store

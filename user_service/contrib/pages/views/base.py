@@ -11,13 +11,13 @@ from django.http import HttpRequest, HttpResponse, HttpResponseRedirect
 from django.http.response import HttpResponseBase
 from django.shortcuts import render
 
-from common.api.exceptions import ServiceUnavailable
 from common.api.fields import to_event_id
 from common.contrib.pages.cookies import get_visitor_timezone
 from common.contrib.pages.summary import MeetingSummary
-from common.middleware import set_security_headers
+from common.exceptions import ServiceUnavailable
 from common.web.i18n import activate_language
 from common.web.links import get_public_origins
+from common.web.security import set_security_headers
 from common.web.views import PageView
 from user_service.contrib.meetings import store as event_store
 from user_service.contrib.meetings.identifiers import ID_LENGTH

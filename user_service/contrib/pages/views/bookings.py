@@ -10,10 +10,10 @@ from django.utils import timezone
 from rest_framework.exceptions import PermissionDenied, ValidationError
 
 from common.api.emails import parse_email
-from common.api.exceptions import APIProblem, InvalidRequest
 from common.contrib.pages.cookies import get_visitor_email
 from common.contrib.pages.summary import MeetingSummary
 from common.domain.timezones import to_local
+from common.exceptions import APIProblem, InvalidRequest
 from common.web.formatting import format_slot, join_words
 from common.web.links import START_PATH
 from common.web.views import CSRF_FAILURE_MESSAGE, PageView, format_exception

@@ -11,10 +11,10 @@ from django.utils.translation import gettext, gettext_lazy
 from django.views.decorators.csrf import csrf_exempt, csrf_protect
 from rest_framework.exceptions import NotFound, ParseError, PermissionDenied
 
-from common.api.exceptions import BodyTooLarge, WrappedAPIError
 from common.contrib.pages.forms import SerializerForm
 from common.domain import timezones
-from common.middleware import CSP_SELF, set_security_headers
+from common.exceptions import BodyTooLarge, WrappedAPIError
+from common.web.security import CSP_SELF, set_security_headers
 from common.web.views import PageView, format_exception
 from user_service.access.permissions import is_owner
 from user_service.contrib.bookings.links import build_feed_url

@@ -6,8 +6,8 @@ from django.http import HttpRequest, HttpResponse
 from django.utils.http import content_disposition_header
 from django.utils.translation import gettext
 
-from common import ical
-from common.api.exceptions import Conflict
+from common.exceptions import Conflict
+from common.ical import files as ical
 from user_service.contrib.meetings import store as event_store
 from user_service.contrib.meetings.ical import build_event_calendar
 from user_service.contrib.meetings.links import build_event_url

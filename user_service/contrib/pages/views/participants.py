@@ -8,7 +8,7 @@ from django.shortcuts import render
 from django.utils import timezone
 from django.utils.translation import gettext, gettext_lazy
 
-from common.api.exceptions import Conflict, InvalidRequest
+from common.exceptions import Conflict, InvalidRequest
 from user_service.contrib.events.services.events import update_event
 from user_service.contrib.events.services.participants import (
     attend_as_organizer,

@@ -13,8 +13,8 @@ from django.utils import timezone
 from django.utils.translation import gettext
 from rest_framework.exceptions import ValidationError
 
-from common.api.exceptions import InvalidRequest, flatten_errors
 from common.domain.timezones import to_local
+from common.exceptions import InvalidRequest, flatten_errors
 from common.web.formatting import format_day, join_words
 from user_service.contrib.events.services.scheduling import (
     get_moving_organizer,

@@ -11,8 +11,8 @@ from django.views.decorators.csrf import csrf_exempt
 from rest_framework.exceptions import ValidationError
 
 from common.api.emails import parse_email
-from common.api.exceptions import InvalidRequest
 from common.contrib.pages.summary import MeetingSummary
+from common.exceptions import InvalidRequest
 from common.web.i18n import get_language_tag
 from user_service.contrib.meetings import store as event_store
 from user_service.contrib.meetings.exceptions import TooManyParticipants

@@ -7,8 +7,8 @@ from django.http import HttpRequest, HttpResponse, HttpResponseRedirect
 from django.shortcuts import render
 from django.utils.translation import gettext
 
-from common.api.exceptions import PreconditionFailed
 from common.contrib.pages.cookies import delete_visitor_email, get_visitor_email, set_visitor_email
+from common.exceptions import PreconditionFailed
 from common.web.links import get_next_url
 from common.web.views import PageView, render_cross_service_form, render_error_page
 from user_service import exceptions

@@ -4,8 +4,8 @@ from typing import Any
 
 from django.core.management.base import CommandError, CommandParser
 
-from common.api.exceptions import UnknownEvent
 from common.api.fields import to_event_id
+from common.exceptions import UnknownEvent
 from common.management.base import ServiceCommand
 from user_service.contrib.events.management.arguments import (
     add_event_argument,

@@ -13,9 +13,9 @@ from rest_framework.request import Request
 from rest_framework.settings import api_settings
 
 from common.api.authentication import AUTH_HEADER, AUTH_SCHEME
+from common.api.browsable.forms import AnyField
+from common.api.browsable.parsers import FormParser, get_body
 from common.api.etags import get_precondition_headers
-from common.api.forms import AnyField
-from common.api.parsers import FormParser, get_body
 from common.api.raw_body import METHODS_WITH_BODY, get_body_length
 
 if TYPE_CHECKING:

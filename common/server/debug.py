@@ -6,7 +6,7 @@ from urllib.parse import SplitResult
 
 from django.views.debug import SafeExceptionReporterFilter
 
-from common.redis_url import RedisURL
+from common.config.redis_url import RedisURL
 
 # A URL can have a password before its host, or in its query.
 _URL_WITH_POSSIBLE_SECRET = re.compile(r"://.*[@?]", re.DOTALL)

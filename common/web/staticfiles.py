@@ -23,7 +23,7 @@ from django.utils.translation import gettext, override
 from common.web.i18n import get_catalog_language
 
 PREFIX = "/static/"
-ROOT = Path(__file__).parents[1]
+ROOT = Path(__file__).parents[2]
 
 register = template.Library()
 # The hashes of all inlined content by element name, for the Content-Security-Policy.

@@ -8,9 +8,10 @@ from typing import Any
 from django.conf import settings
 
 from common import __version__, request_context
-from common.api.exceptions import APIProblem
-from common.clients import HEALTHY, UNHEALTHY
-from common.downstream import get_downstream_client
+from common.exceptions import APIProblem
+from common.monitoring.downstream import get_downstream_client
+
+HEALTHY, UNHEALTHY = "healthy", "unhealthy"
 
 
 @dataclass(frozen=True, slots=True)

@@ -13,7 +13,7 @@ from django.conf import settings
 from django.utils.module_loading import import_string
 from rest_framework.exceptions import APIException
 
-from common.metrics import record_downstream_request
+from common.monitoring.metrics import record_downstream_request
 from common.request_context import downstream_seconds, problem_code
 
 # An outage ends this long after the last failure, because failures and successes alternate under overload.

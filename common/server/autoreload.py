@@ -5,7 +5,7 @@ from typing import Any
 
 from django.utils.autoreload import BaseReloader, trigger_reload
 
-from common.staticfiles import ROOT, iter_static_files
+from common.web.staticfiles import ROOT, iter_static_files
 
 
 def watch_cached_files(sender: BaseReloader, **kwargs: Any) -> None:

@@ -9,15 +9,15 @@ from urllib.parse import quote, urlencode
 from django.conf import settings
 from rest_framework.response import Response
 
+from common.api.browsable.forms import FormBody
 from common.api.emails import normalize_email
-from common.api.exceptions import (
+from common.exceptions import (
     MAX_NAMES_SHOWN,
     PROBLEM_TYPE_PREFIX,
     PreconditionFailed,
     UnknownAttendees,
     is_problem_document,
 )
-from common.api.forms import FormBody
 
 Problem = Mapping[str, Any]
 

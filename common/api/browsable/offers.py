@@ -14,11 +14,11 @@ from rest_framework.request import Request, override_method
 from rest_framework.response import Response
 from rest_framework.settings import api_settings
 
-from common.api.curl import add_query, build_example_command
+from common.api.browsable.curl import add_query, build_example_command
+from common.api.browsable.forms import build_editable_body, parse_form
 from common.api.etags import get_precondition_headers
-from common.api.exceptions import InvalidRequest, WrappedAPIError
-from common.api.forms import build_editable_body, parse_form
 from common.api.raw_body import METHODS_WITH_BODY
+from common.exceptions import InvalidRequest, WrappedAPIError
 
 if TYPE_CHECKING:
     from common.api.views import ServiceView

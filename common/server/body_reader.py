@@ -11,10 +11,11 @@ from gunicorn.http.body import ChunkedReader
 from gunicorn.http.errors import ParseException
 from rest_framework.exceptions import APIException, ParseError
 
-from common.api.exceptions import APIProblem, BodyTooLarge, Overloaded, WrappedAPIError
 from common.api.limits import MAX_BODY_BYTES, MAX_CALENDAR_BYTES
+from common.api.raw_body import UnreadableBody
 from common.domain.yielding import yield_often
-from common.lingering_close import close_after
+from common.exceptions import APIProblem, BodyTooLarge, Overloaded
+from common.server.lingering_close import close_after
 
 Environ = dict[str, Any]
 Application = Callable[..., Iterable[bytes]]
@@ -112,15 +113,3 @@ def _validate_content_encoding(environ: Environ) -> None:
         error = APIProblem(detail, "unsupported-encoding", HTTPStatus.UNSUPPORTED_MEDIA_TYPE)
         error.headers = {"Accept-Encoding": "identity"}  # RFC 9110, section 15.5.16
         raise error
-
-
-class UnreadableBody:
-    """Replaces a request body that could not be read. Reading it raises WrappedAPIError."""
-
-    def __init__(self, error: APIException) -> None:
-        self._error = error
-
-    def read(self, size: int = -1) -> bytes:
-        raise WrappedAPIError(self._error)
-
-    readline = read

@@ -11,8 +11,8 @@ from django.core.signals import request_finished, request_started
 from django.core.wsgi import get_wsgi_application
 from django.db import close_old_connections, reset_queries
 
-from common import timezone_rules
-from common.body_reader import Application, BodyReader
+from common.config import timezone_rules
+from common.server.body_reader import Application, BodyReader
 
 logger = logging.getLogger("checks")
 

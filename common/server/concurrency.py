@@ -5,7 +5,7 @@ from contextvars import ContextVar
 from dataclasses import dataclass
 from threading import BoundedSemaphore
 
-from common.api.exceptions import Overloaded
+from common.exceptions import Overloaded
 
 MAX_HEAVY_REQUESTS = 2  # one can compute while the other waits for a downstream service
 PERMIT_TIMEOUT_SECONDS = 3  # shorter than the timeout of any request between services

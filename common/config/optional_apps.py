@@ -10,9 +10,9 @@ from pathlib import Path
 
 from django.core.exceptions import ImproperlyConfigured
 
-from common import env
+from common.config import env
 
-_PROJECT_ROOT = Path(__file__).parents[1]
+_PROJECT_ROOT = Path(__file__).parents[2]
 
 
 @dataclass(frozen=True, slots=True)

@@ -8,7 +8,7 @@ from urllib.parse import SplitResult, urlsplit
 
 from django.core.exceptions import ImproperlyConfigured
 
-from common.redis_url import InvalidRedisURLError, RedisURL, parse_redis_url
+from common.config.redis_url import InvalidRedisURLError, RedisURL, parse_redis_url
 
 DEFAULT_PUBLISH_ADDRESS = "127.0.0.1"
 _PUBLIC_URL_VARIABLES = ("USER_SERVICE_PUBLIC_URL", "AVAILABILITY_SERVICE_PUBLIC_URL", "SUGGESTION_SERVICE_PUBLIC_URL")

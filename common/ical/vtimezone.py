@@ -19,7 +19,7 @@ from common.domain import timezones
 from common.domain.intervals import Interval, UtcOffset, get_utc_offsets
 from common.domain.recurrence import weekday_ordinal
 from common.domain.timezones import DAY, from_epoch_minutes, to_epoch_minutes, to_local
-from common.ical import WEEKDAYS
+from common.ical.files import WEEKDAYS
 
 # How many years of transitions after the window are used to infer a yearly rule. This is enough to distinguish the
 # last Sunday of a month from the fourth, because the last one is the fifth in at least one of these years.

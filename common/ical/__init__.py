@@ -1,0 +1,1 @@
+"""Writing iCalendar files (RFC 5545)."""

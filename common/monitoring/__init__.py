@@ -1,0 +1,1 @@
+"""What an operator watches: logs, the audit log, metrics and health checks."""
