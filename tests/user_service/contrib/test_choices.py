@@ -23,10 +23,10 @@ VALUES_BY_TABLE: dict[str, Iterable[str]] = {
     "user_service.contrib.calendars.sync.SYNC_FUNCTIONS": set(CalendarKind) - {CalendarKind.BUSY},
     "user_service.contrib.meetings.formatting._SERIES_FORMATS": FREQUENCIES,
     "user_service.contrib.meetings.permissions.REQUESTS_PER_MINUTE": RateLimit,
-    "user_service.contrib.pages.context.calendars._SOURCE_LABELS": CalendarKind,
-    "user_service.contrib.pages.context.calendars._STATUS_LABELS": CalendarState,
+    "user_service.contrib.pages.calendars.context._SOURCE_LABELS": CalendarKind,
+    "user_service.contrib.pages.calendars.context._STATUS_LABELS": CalendarState,
     "user_service.contrib.pages.context.summary.REPEAT_LABELS": FREQUENCIES,
-    "user_service.contrib.pages.forms.week.SHARING_RULE_LABELS": SharingRule,
+    "user_service.contrib.pages.week.forms.SHARING_RULE_LABELS": SharingRule,
 }
 
 

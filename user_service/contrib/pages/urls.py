@@ -2,22 +2,22 @@
 
 from django.urls import path
 
+from user_service.contrib.pages.calendars.views import CalendarsPageView, ConnectCallbackView, ConnectView
+from user_service.contrib.pages.overrides.views import OverridesPageView
 from user_service.contrib.pages.views import (
     auth,
     bookings,
-    calendars,
     contacts,
     download,
     events,
-    overrides,
     participants,
     reschedule,
     responses,
     schedule,
     subscriptions,
     tokens,
-    week,
 )
+from user_service.contrib.pages.week.views import JoinView, WeekView
 
 urlpatterns = [
     path("event/book", bookings.BookingCreateView.as_view(), name="event-book"),
@@ -33,13 +33,13 @@ urlpatterns = [
     path("event/<event:event_id>/reschedule", reschedule.RescheduleView.as_view(), name="event-page-reschedule"),
     path("event/<event:event_id>/slot", schedule.ScheduleView.as_view(), name="event-page-slot"),
     path("login/tokens", tokens.TokensPageView.as_view(), name="tokens-page"),
-    path("connect/<str:kind>", calendars.ConnectView.as_view(), name="connect"),
-    path("connect/<str:kind>/callback", calendars.ConnectCallbackView.as_view(), name="connected"),
+    path("connect/<str:kind>", ConnectView.as_view(), name="connect"),
+    path("connect/<str:kind>/callback", ConnectCallbackView.as_view(), name="connected"),
     path("contacts", contacts.ContactsView.as_view(), name="contacts"),
     path("logout", auth.LogoutView.as_view(), name="logout"),
     path("start", events.StartView.as_view(), name="start"),
-    path("week", week.JoinView.as_view(), name="join"),
-    path("week/<path:email>/calendars", calendars.CalendarsPageView.as_view(), name="week-calendars"),
-    path("week/<path:email>/dates", overrides.OverridesPageView.as_view(), name="week-dates"),
-    path("week/<path:email>", week.WeekView.as_view(), name="week"),
+    path("week", JoinView.as_view(), name="join"),
+    path("week/<path:email>/calendars", CalendarsPageView.as_view(), name="week-calendars"),
+    path("week/<path:email>/dates", OverridesPageView.as_view(), name="week-dates"),
+    path("week/<path:email>", WeekView.as_view(), name="week"),
 ]

@@ -22,7 +22,7 @@ from user_service.contrib.meetings.exceptions import KeyRequired, NameTaken, Org
 from user_service.contrib.meetings.models import CanceledMeeting, ResponseInput, change_rules
 from user_service.contrib.meetings.permissions import REQUESTS_PER_MINUTE, Credentials, RateLimit
 from user_service.contrib.pages import authentication, key_policy
-from user_service.contrib.pages.context.calendars import build_calendar_row
+from user_service.contrib.pages.calendars.context import build_calendar_row
 from user_service.contrib.pages.context.summary import build_summary
 from user_service.contrib.pages.cookies import KEY_COOKIE, KEY_COOKIES
 from user_service.contrib.pages.views.attendance import update_attendance

@@ -16,9 +16,11 @@ from user_service.access.models import Scope
 from user_service.access.permissions import get_caller
 from user_service.contrib.events.services.own_polls import get_own_responses
 from user_service.contrib.meetings.services.agenda import get_logged_in_user
-from user_service.contrib.pages.context.calendars import get_sync_notice
-from user_service.contrib.pages.context.week import build_comparison, build_navigation_context
-from user_service.contrib.pages.forms.week import (
+from user_service.contrib.pages.calendars.context import get_sync_notice
+from user_service.contrib.pages.paths import week_path
+from user_service.contrib.pages.permissions import require_user_access
+from user_service.contrib.pages.week.context import build_comparison, build_navigation_context
+from user_service.contrib.pages.week.forms import (
     SHARING_RULE_LABELS,
     EditConflict,
     UserCreateForm,
@@ -28,8 +30,6 @@ from user_service.contrib.pages.forms.week import (
     compute_settings_version,
     format_week_cells,
 )
-from user_service.contrib.pages.paths import week_path
-from user_service.contrib.pages.permissions import require_user_access
 from user_service.services.users import create_user
 from user_service.store import users as user_store
 

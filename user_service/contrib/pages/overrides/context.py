@@ -12,7 +12,7 @@ from common.web.formatting import format_day, format_slot
 from user_service.contrib.meetings.formatting import format_day_hours, format_truncated_list
 from user_service.contrib.meetings.services.agenda import get_meetings_during_overrides
 from user_service.contrib.pages.context.start import EventRow, get_page_path
-from user_service.contrib.pages.forms.overrides import AVAILABILITY_CHOICES, AWAY
+from user_service.contrib.pages.overrides.forms import AVAILABILITY_CHOICES, AWAY
 from user_service.models import Overrides, User, group_consecutive_dates
 
 

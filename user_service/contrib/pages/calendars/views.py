@@ -27,9 +27,8 @@ from user_service.contrib.calendars.connect.selection import has_list_permission
 from user_service.contrib.calendars.exceptions import CalendarListUnavailable
 from user_service.contrib.calendars.models import ACCOUNT_KINDS, OAUTH_KINDS, RESERVATIONS_CALENDAR, CalendarKind
 from user_service.contrib.calendars.serializers import INVALID_NAME, NAME_PATTERN
-from user_service.contrib.pages.context.calendars import build_calendar_row
-from user_service.contrib.pages.context.week import build_navigation_context
-from user_service.contrib.pages.forms.calendars import (
+from user_service.contrib.pages.calendars.context import build_calendar_row
+from user_service.contrib.pages.calendars.forms import (
     FORM_CLASSES,
     PasswordForm,
     UploadForm,
@@ -37,6 +36,7 @@ from user_service.contrib.pages.forms.calendars import (
 )
 from user_service.contrib.pages.paths import calendars_path
 from user_service.contrib.pages.permissions import require_user_access
+from user_service.contrib.pages.week.context import build_navigation_context
 
 ONLY_OWNER_CONNECTS = gettext_lazy(
     "Only the owner of this calendar can connect it: you would share your own. Send them the link."

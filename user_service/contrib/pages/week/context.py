@@ -9,8 +9,8 @@ from django.utils.translation import gettext
 from common.domain import week
 from common.web.formatting import format_weekday
 from user_service.contrib.meetings.formatting import format_day_hours
-from user_service.contrib.pages.forms.week import SHARING_RULE_LABELS, EditConflict, WeekForm
 from user_service.contrib.pages.paths import week_path
+from user_service.contrib.pages.week.forms import SHARING_RULE_LABELS, EditConflict, WeekForm
 from user_service.models import User
 from user_service.services.sharing import get_displayed_sharing
 

@@ -25,7 +25,7 @@ from user_service.contrib.calendars.models import (
 from user_service.contrib.calendars.sandbox.clients.oauth import PROVIDER_NAMES
 from user_service.contrib.calendars.sandbox.exceptions import NO_GOOGLE_HOLIDAYS, PASSWORD_REJECTED, SELECTION_GONE
 from user_service.contrib.calendars.services import get_calendars_with_errors
-from user_service.contrib.pages.forms.calendars import PasswordForm
+from user_service.contrib.pages.calendars.forms import PasswordForm
 from user_service.contrib.pages.paths import calendars_path
 from user_service.exceptions import UnknownUser
 from user_service.store import users as user_store

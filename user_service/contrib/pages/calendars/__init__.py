@@ -1,0 +1,1 @@
+"""*Calendars*: the sources of a user's busy time."""

@@ -1,0 +1,1 @@
+"""*Holidays and exceptions*: a user's date overrides."""

@@ -1,0 +1,1 @@
+"""*My week*: a user's weekly availability."""
