@@ -11,7 +11,7 @@ from user_service.contrib.bulk.exceptions import FileFormatError
 from user_service.contrib.bulk.models import ImportRow
 from user_service.contrib.bulk.readers.encoding import decode_file
 from user_service.contrib.bulk.readers.files import read_file
-from user_service.contrib.bulk.readers.headers import KIND_PATTERNS
+from user_service.contrib.bulk.readers.tables.headers import KIND_PATTERNS
 
 ANN = {"email": "ann@example.org", "name": "Ann Albers"}
 BOB = {"email": "bob@example.org", "name": "Bob Baker"}

@@ -8,10 +8,10 @@ from itertools import chain, islice
 
 from user_service.contrib.bulk.exceptions import FileFormatError
 from user_service.contrib.bulk.models import ColumnChoices, ImportFile
-from user_service.contrib.bulk.readers.csv import preview_advice, read_tables
 from user_service.contrib.bulk.readers.encoding import ENCODING_REMEDY, iter_lines, read_line
 from user_service.contrib.bulk.readers.json import read_json
-from user_service.contrib.bulk.readers.table import HEAD_ROWS, split_rows
+from user_service.contrib.bulk.readers.tables.csv import preview_advice, read_tables
+from user_service.contrib.bulk.readers.tables.table import HEAD_ROWS, split_rows
 from user_service.contrib.bulk.readers.vcard import read_vcards
 
 _BOM = "\ufeff"

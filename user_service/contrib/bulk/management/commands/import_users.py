@@ -26,11 +26,11 @@ from user_service.contrib.bulk.exceptions import FileFormatError
 from user_service.contrib.bulk.hours import WEEK_EXAMPLE, format_bitmask
 from user_service.contrib.bulk.matching import People
 from user_service.contrib.bulk.models import ColumnChoices, ColumnSelection, ImportFile, ImportRow
-from user_service.contrib.bulk.readers.advice import TIMEZONE
 from user_service.contrib.bulk.readers.encoding import ENCODING_REMEDY, decode_file
 from user_service.contrib.bulk.readers.files import read_file
-from user_service.contrib.bulk.readers.timezones import parse_timezone
-from user_service.contrib.bulk.readers.workbook import is_workbook, read_workbook
+from user_service.contrib.bulk.readers.tables.advice import TIMEZONE
+from user_service.contrib.bulk.readers.tables.timezones import parse_timezone
+from user_service.contrib.bulk.readers.tables.workbook import is_workbook, read_workbook
 from user_service.contrib.calendars.exceptions import TooManyCalendars
 from user_service.services.sharing import bind_to_current_users, edit_all_sharing_lists
 from user_service.store.users import UpsertOutcome

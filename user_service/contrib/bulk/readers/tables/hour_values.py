@@ -7,7 +7,7 @@ from functools import lru_cache
 from itertools import product, takewhile
 
 from common.domain.week import DAYS
-from user_service.contrib.bulk.readers.headers import normalize_words
+from user_service.contrib.bulk.readers.tables.headers import normalize_words
 from user_service.timeparse import AmbiguousRangeError, parse_days
 from user_service.timeparse.parts import parse_parts
 

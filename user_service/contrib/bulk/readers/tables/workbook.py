@@ -14,10 +14,10 @@ from xml.etree.ElementTree import ParseError
 
 from user_service.contrib.bulk.exceptions import FileFormatError
 from user_service.contrib.bulk.models import ColumnChoices, ImportFile
-from user_service.contrib.bulk.readers.csv import preview_advice, read_tables
-from user_service.contrib.bulk.readers.hour_values import find_weekdays, has_range, is_day_off, is_time
-from user_service.contrib.bulk.readers.sheet_scan import MAX_MIB, SheetScan, scan_sheets
-from user_service.contrib.bulk.readers.table import HEAD_ROWS, CSVRow, build_row, rate_as_list
+from user_service.contrib.bulk.readers.tables.csv import preview_advice, read_tables
+from user_service.contrib.bulk.readers.tables.hour_values import find_weekdays, has_range, is_day_off, is_time
+from user_service.contrib.bulk.readers.tables.sheet_scan import MAX_MIB, SheetScan, scan_sheets
+from user_service.contrib.bulk.readers.tables.table import HEAD_ROWS, CSVRow, build_row, rate_as_list
 from user_service.contrib.bulk.readers.values import NO_RESULT
 
 _SIGNATURES = (b"PK\x03\x04", b"\xd0\xcf\x11\xe0")  # .xlsx, .ods and .numbers; .xls, and any with a password

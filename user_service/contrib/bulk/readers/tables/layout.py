@@ -4,13 +4,13 @@ from typing import NamedTuple
 
 from user_service.contrib.bulk.exceptions import FileFormatError
 from user_service.contrib.bulk.models import ColumnChoices
-from user_service.contrib.bulk.readers import advice, week_columns
-from user_service.contrib.bulk.readers.columns import Column, Name, find_by_header, find_names
-from user_service.contrib.bulk.readers.headers import NAME_KINDS, Role, parse_header
-from user_service.contrib.bulk.readers.people import Person, find_email_columns, find_owner, select_person
-from user_service.contrib.bulk.readers.table import Table
-from user_service.contrib.bulk.readers.timezones import find_timezone_columns
-from user_service.contrib.bulk.readers.week_layouts import WeekLayout
+from user_service.contrib.bulk.readers.tables import advice, week_columns
+from user_service.contrib.bulk.readers.tables.columns import Column, Name, find_by_header, find_names
+from user_service.contrib.bulk.readers.tables.headers import NAME_KINDS, Role, parse_header
+from user_service.contrib.bulk.readers.tables.people import Person, find_email_columns, find_owner, select_person
+from user_service.contrib.bulk.readers.tables.table import Table
+from user_service.contrib.bulk.readers.tables.timezones import find_timezone_columns
+from user_service.contrib.bulk.readers.tables.week_layouts import WeekLayout
 
 _KINDS_WITH_OWN_RULES = ("", "email", "login", "unused_name_part", *NAME_KINDS, "timezone", "availability")
 

@@ -6,7 +6,13 @@ from dataclasses import dataclass
 from functools import cached_property
 from itertools import pairwise
 
-from user_service.contrib.bulk.readers.headers import NAME_KINDS, Role, normalize_header, normalize_words, parse_header
+from user_service.contrib.bulk.readers.tables.headers import (
+    NAME_KINDS,
+    Role,
+    normalize_header,
+    normalize_words,
+    parse_header,
+)
 from user_service.contrib.bulk.readers.values import FORMULA_ERROR, is_email_list, is_identifier, is_usual, resembles
 
 MOST = 0.5  # a resemblance above this share of the rows is evidence

@@ -3,10 +3,10 @@
 import re
 from collections import defaultdict
 
-from user_service.contrib.bulk.readers import hour_values as values
-from user_service.contrib.bulk.readers.columns import Column
+from user_service.contrib.bulk.readers.tables import hour_values as values
+from user_service.contrib.bulk.readers.tables.columns import Column
+from user_service.contrib.bulk.readers.tables.week_layouts import Times, WeekLayout
 from user_service.contrib.bulk.readers.values import is_usual
-from user_service.contrib.bulk.readers.week_layouts import Times, WeekLayout
 
 # The manual prints these lists. They match a whole header, without its weekdays and spaces.
 _FREE_TIME = re.compile(

@@ -11,8 +11,8 @@ from itertools import combinations
 from typing import NamedTuple
 
 from user_service.contrib.bulk.exceptions import FileFormatError
-from user_service.contrib.bulk.readers.columns import MOST, Column, Name
-from user_service.contrib.bulk.readers.headers import NAME_KINDS, Role, is_secondary, normalize_header
+from user_service.contrib.bulk.readers.tables.columns import MOST, Column, Name
+from user_service.contrib.bulk.readers.tables.headers import NAME_KINDS, Role, is_secondary, normalize_header
 from user_service.contrib.bulk.readers.values import is_usual
 
 _OPAQUE_ADDRESS = re.compile(r"[a-z]{0,3}[._-]?\d+[a-z]{0,2}@", re.IGNORECASE)  # s1234567@, ab123@

@@ -8,8 +8,8 @@ from operator import itemgetter
 from typing import NamedTuple
 
 from user_service.contrib.bulk.exceptions import FileFormatError
-from user_service.contrib.bulk.readers import hour_values
-from user_service.contrib.bulk.readers.headers import NAME_KINDS, Role, parse_header
+from user_service.contrib.bulk.readers.tables import hour_values
+from user_service.contrib.bulk.readers.tables.headers import NAME_KINDS, Role, parse_header
 from user_service.contrib.bulk.readers.values import is_email_list
 
 _SAMPLE_ROWS = 100

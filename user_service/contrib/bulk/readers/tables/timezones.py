@@ -6,7 +6,7 @@ from functools import cache, lru_cache
 from common.api.emails import is_valid_email, parse_email
 from common.domain import timezones
 from user_service.contrib.bulk.models import ColumnChoices
-from user_service.contrib.bulk.readers.columns import Column
+from user_service.contrib.bulk.readers.tables.columns import Column
 from user_service.contrib.bulk.readers.values import can_parse, extract_emails, is_usual
 from user_service.ical.tzid import resolve_user_timezone
 

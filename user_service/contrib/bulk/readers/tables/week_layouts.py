@@ -7,8 +7,8 @@ from functools import cached_property, lru_cache
 from itertools import chain
 
 from user_service.contrib.bulk.hours import parse_hours
-from user_service.contrib.bulk.readers import hour_values as values
-from user_service.contrib.bulk.readers.columns import Column
+from user_service.contrib.bulk.readers.tables import hour_values as values
+from user_service.contrib.bulk.readers.tables.columns import Column
 from user_service.contrib.bulk.readers.values import can_parse
 
 # The columns with the times of a day: one with ranges, or a start and an end.

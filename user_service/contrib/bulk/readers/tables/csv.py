@@ -14,16 +14,16 @@ from common.api.emails import is_valid_email, parse_email
 from user_service.contrib.bulk.exceptions import FileFormatError
 from user_service.contrib.bulk.hours import WEEK_EXAMPLE, parse_hours
 from user_service.contrib.bulk.models import ColumnChoices, ColumnSelection, Hours, ImportRow
-from user_service.contrib.bulk.readers.advice import CLOCK, FILL_DOWN, NO_COLUMN
-from user_service.contrib.bulk.readers.columns import Column
-from user_service.contrib.bulk.readers.headers import Role, is_secondary
-from user_service.contrib.bulk.readers.hour_values import find_stray_hours, has_range
-from user_service.contrib.bulk.readers.layout import Layout, select_layout
 from user_service.contrib.bulk.readers.rows import build_error_row, skip_if_without_email, validate_row
-from user_service.contrib.bulk.readers.table import CSVRow, Table, iter_tables
-from user_service.contrib.bulk.readers.timezones import parse_timezone
+from user_service.contrib.bulk.readers.tables.advice import CLOCK, FILL_DOWN, NO_COLUMN
+from user_service.contrib.bulk.readers.tables.columns import Column
+from user_service.contrib.bulk.readers.tables.headers import Role, is_secondary
+from user_service.contrib.bulk.readers.tables.hour_values import find_stray_hours, has_range
+from user_service.contrib.bulk.readers.tables.layout import Layout, select_layout
+from user_service.contrib.bulk.readers.tables.table import CSVRow, Table, iter_tables
+from user_service.contrib.bulk.readers.tables.timezones import parse_timezone
+from user_service.contrib.bulk.readers.tables.week_layouts import WeekLayout
 from user_service.contrib.bulk.readers.values import FORMULA_ERROR, NO_RESULT, extract_emails, normalize_name
-from user_service.contrib.bulk.readers.week_layouts import WeekLayout
 from user_service.contrib.bulk.serializers import OptionalNameImportSerializer
 
 

@@ -4,12 +4,12 @@ import shlex
 from collections.abc import Sequence
 
 from user_service.contrib.bulk.models import ColumnChoices
-from user_service.contrib.bulk.readers.columns import Column, Name, find_by_header
-from user_service.contrib.bulk.readers.hour_values import has_range, is_clock_time
-from user_service.contrib.bulk.readers.timezones import parse_timezone
+from user_service.contrib.bulk.readers.tables.columns import Column, Name, find_by_header
+from user_service.contrib.bulk.readers.tables.hour_values import has_range, is_clock_time
+from user_service.contrib.bulk.readers.tables.timezones import parse_timezone
+from user_service.contrib.bulk.readers.tables.week_columns import WeekFinder
+from user_service.contrib.bulk.readers.tables.week_layouts import WeekLayout
 from user_service.contrib.bulk.readers.values import can_parse
-from user_service.contrib.bulk.readers.week_columns import WeekFinder
-from user_service.contrib.bulk.readers.week_layouts import WeekLayout
 
 NO_COLUMN = "none"
 FILL_DOWN = "If hours without a name and an email belong to the person above them, pass --fill-down."
