@@ -206,7 +206,7 @@ def build_pattern(endpoint: str) -> re.Pattern[str]:
     return re.compile(re.sub(r"\{(\w+)\}", lambda found: PATTERNS.get(found[1], "[^/]+"), path))
 
 
-PATTERNS = {"email": re.escape(EXAMPLES["email"]), "event": re.escape(EXAMPLES["event_id"])}
+PATTERNS = {"email": re.escape(EXAMPLES["email"]), "event": re.escape(EXAMPLES["event_id"]), "page": ".+"}
 
 
 @pytest.mark.long
