@@ -43,3 +43,8 @@ def calendars_path(email: str) -> str:
 
 def overrides_path(email: str) -> str:
     return f"{week_path(email)}/dates"
+
+
+def build_navigation_context(email: str) -> dict[str, str]:
+    """Return the context with which a user's pages link to each other and to *Find a time*."""
+    return {"email": email, "week_path": week_path(email), "query_string": urlencode({"attendees": email})}

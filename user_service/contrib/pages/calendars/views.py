@@ -34,9 +34,8 @@ from user_service.contrib.pages.calendars.forms import (
     UploadForm,
     get_available_form_classes,
 )
-from user_service.contrib.pages.paths import calendars_path
+from user_service.contrib.pages.paths import build_navigation_context, calendars_path
 from user_service.contrib.pages.permissions import require_user_access
-from user_service.contrib.pages.week.context import build_navigation_context
 
 ONLY_OWNER_CONNECTS = gettext_lazy(
     "Only the owner of this calendar can connect it: you would share your own. Send them the link."

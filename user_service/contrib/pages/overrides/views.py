@@ -11,9 +11,8 @@ from common.web.views import PageView
 from user_service.access.permissions import get_caller
 from user_service.contrib.pages.overrides.context import build_missed_meeting_rows, build_override_ranges
 from user_service.contrib.pages.overrides.forms import OverridesForm, RemoveOverridesForm, SetOverridesForm
-from user_service.contrib.pages.paths import overrides_path
+from user_service.contrib.pages.paths import build_navigation_context, overrides_path
 from user_service.contrib.pages.permissions import require_user_access
-from user_service.contrib.pages.week.context import build_navigation_context
 from user_service.etags import overrides_etag
 from user_service.services.overrides import update_overrides
 from user_service.store import users as user_store

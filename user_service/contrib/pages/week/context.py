@@ -1,7 +1,6 @@
-"""The template context of the pages under /week."""
+"""The template context of *My week*."""
 
 from typing import NamedTuple
-from urllib.parse import urlencode
 
 from django.conf import settings
 from django.utils.translation import gettext
@@ -9,7 +8,6 @@ from django.utils.translation import gettext
 from common.domain import week
 from common.web.formatting import format_weekday
 from user_service.contrib.meetings.formatting import format_day_hours
-from user_service.contrib.pages.paths import week_path
 from user_service.contrib.pages.week.forms import SHARING_RULE_LABELS, EditConflict, WeekForm
 from user_service.models import User
 from user_service.services.sharing import get_displayed_sharing
@@ -21,11 +19,6 @@ class ComparisonRow(NamedTuple):
     label: str
     stored: str
     submitted: str
-
-
-def build_navigation_context(email: str) -> dict[str, str]:
-    """Return the context with which a user's pages link to each other and to *Find a time*."""
-    return {"email": email, "week_path": week_path(email), "query_string": urlencode({"attendees": email})}
 
 
 def build_comparison(conflict: EditConflict, form: WeekForm) -> list[ComparisonRow]:

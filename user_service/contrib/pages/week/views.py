@@ -17,9 +17,9 @@ from user_service.access.permissions import get_caller
 from user_service.contrib.events.services.own_polls import get_own_responses
 from user_service.contrib.meetings.services.agenda import get_logged_in_user
 from user_service.contrib.pages.calendars.context import get_sync_notice
-from user_service.contrib.pages.paths import week_path
+from user_service.contrib.pages.paths import build_navigation_context, week_path
 from user_service.contrib.pages.permissions import require_user_access
-from user_service.contrib.pages.week.context import build_comparison, build_navigation_context
+from user_service.contrib.pages.week.context import build_comparison
 from user_service.contrib.pages.week.forms import (
     SHARING_RULE_LABELS,
     EditConflict,
