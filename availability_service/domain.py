@@ -77,7 +77,7 @@ def build_timeline(
 
     The intersection is the segment with both bits, from 8:00 to 9:15, and `filter_by_quorum` selects it. Overrides and
     busy time have toggles of their own: see `_apply_toggles`. For the same result computed minute by minute, read
-    `presence` in `tests/support/reference_model.py`, with which the tests compare this function.
+    `presence` in `tests/support/scheduling/reference_model.py`, with which the tests compare this function.
 
     `hours` are the intervals that an event offers. If they are given, nobody is available at other times.
 

@@ -6,7 +6,7 @@ servers and commands that tests start. A test package switches to its service wi
 
 import os
 
-from tests.support.servers import HOST, RELAXED_TIMEOUTS, free_port
+from tests.support.system.servers import HOST, RELAXED_TIMEOUTS, free_port
 
 os.environ.update(
     REDIS_URL=f"redis://{HOST}:{free_port()}/0",
@@ -15,7 +15,7 @@ os.environ.update(
     **RELAXED_TIMEOUTS,
 )
 
-from tests.support.combined_settings import *
+from tests.support.config.combined_settings import *
 
 # Otherwise WhiteNoise lists all static files for each new client, which takes longer than most requests.
 WHITENOISE_AUTOREFRESH = True

@@ -6,9 +6,9 @@ from typing import Any
 import pytest
 from rest_framework.test import APIClient
 
-from tests.support.servers import Service
-from tests.support.service_settings import use_service_settings
-from tests.support.stub_server import StubServer
+from tests.support.api.stub_server import StubServer
+from tests.support.config.service_settings import use_service_settings
+from tests.support.system.servers import Service
 
 
 @pytest.fixture(scope="package", autouse=True)

@@ -8,12 +8,12 @@ from typing import Any
 import pytest
 import requests
 
-from tests.support.factories import email
-from tests.support.problems import assert_problem
-from tests.support.queries import WEEK
-from tests.support.reference_model import minute
-from tests.support.servers import Service, eventually
-from tests.support.stub_server import StubServer, respond_with
+from tests.support.api.problems import assert_problem
+from tests.support.api.stub_server import StubServer, respond_with
+from tests.support.scheduling.queries import WEEK
+from tests.support.scheduling.reference_model import minute
+from tests.support.system.servers import Service, eventually
+from tests.support.users.factories import email
 
 ANN = email("ann")
 ALWAYS = "f" * 42

@@ -3,11 +3,11 @@
 import pytest
 import requests
 
-from tests.support.factories import email
-from tests.support.metrics import sample
-from tests.support.queries import WEEK
-from tests.support.servers import Service
-from tests.support.stub_server import StubServer, respond_with, respond_with_problem
+from tests.support.api.metrics import sample
+from tests.support.api.stub_server import StubServer, respond_with, respond_with_problem
+from tests.support.scheduling.queries import WEEK
+from tests.support.system.servers import Service
+from tests.support.users.factories import email
 
 PARENT = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01"
 VALID_BODY = {"timezones": {"UTC": {email("ann"): "f" * 42}}, "unknown": []}

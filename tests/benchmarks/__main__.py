@@ -30,8 +30,8 @@ from tests.benchmarks import (
 )
 from tests.benchmarks.load import Latencies, Request, Result, run_concurrently, run_sequentially, time_function
 from tests.benchmarks.queries import RequestBuilder, RequestFactory
-from tests.support.redis_data import stored_emails
-from tests.support.servers import System
+from tests.support.store.redis_data import stored_emails
+from tests.support.system.servers import System
 from user_service.store import keys
 
 GROUP_SIZES = (10, 100, 1_000, 10_000)

@@ -14,8 +14,8 @@ import requests
 
 from tests.benchmarks.meetings import push_meetings
 from tests.benchmarks.processes import get_cpu_seconds
-from tests.support.factories import ALWAYS, create_user
-from tests.support.servers import Redis, Service
+from tests.support.system.servers import Redis, Service
+from tests.support.users.factories import ALWAYS, create_user
 
 GROUP_SIZES = (2, 10, 50, 250)
 ROUNDS = 4

@@ -18,13 +18,13 @@ import requests
 from cryptography.fernet import Fernet
 
 from tests.benchmarks.processes import Worker
-from tests.support.calendar_providers import PASSWORD, USERNAME, Nextcloud
-from tests.support.certificates import create_server_context
-from tests.support.commands import command
-from tests.support.factories import create_user
-from tests.support.oauth_calendars import CLIENT, Google, Microsoft
-from tests.support.servers import HOST, Redis, Service, eventually
-from tests.support.stub_server import StubServer, respond_with
+from tests.support.api.stub_server import StubServer, respond_with
+from tests.support.calendars.calendar_providers import PASSWORD, USERNAME, Nextcloud
+from tests.support.calendars.oauth_calendars import CLIENT, Google, Microsoft
+from tests.support.system.certificates import create_server_context
+from tests.support.system.commands import command
+from tests.support.system.servers import HOST, Redis, Service, eventually
+from tests.support.users.factories import create_user
 from user_service.store import keys
 
 CALENDAR_COUNT = 20  # each belongs to a different user

@@ -12,8 +12,8 @@ import tempfile
 from collections.abc import Iterator, Mapping, Sequence
 
 from tests.benchmarks.processes import start_services
-from tests.support.factories import ALWAYS, create_user
-from tests.support.servers import ROOT
+from tests.support.system.servers import ROOT
+from tests.support.users.factories import ALWAYS, create_user
 
 ROUNDS = 5
 LIBRARIES = ("-c", "import django.core.management, rest_framework.serializers, redis, requests")

@@ -10,7 +10,7 @@ import tempfile
 import requests
 
 from tests.benchmarks import population
-from tests.support.servers import Redis, Service
+from tests.support.system.servers import Redis, Service
 from user_service.store import keys
 
 USERS = 100_000

@@ -12,8 +12,8 @@ import requests
 
 from tests.benchmarks.load import Request, run_sequentially
 from tests.benchmarks.processes import get_cpu_seconds
-from tests.support.factories import ALWAYS, create_user
-from tests.support.servers import Redis, Service
+from tests.support.system.servers import Redis, Service
+from tests.support.users.factories import ALWAYS, create_user
 
 SECONDS = 1
 BOOKING_COUNT = 100

@@ -13,7 +13,7 @@ import redis
 
 from tests.benchmarks.load import Latencies, Request, run_sequentially
 from tests.benchmarks.population import ZONES
-from tests.support.servers import ROOT, System
+from tests.support.system.servers import ROOT, System
 
 PARTICIPANTS = 50
 MAX_QUERIED_EVENTS = 100

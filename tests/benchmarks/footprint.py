@@ -15,7 +15,7 @@ from tests.benchmarks import meetings, population
 from tests.benchmarks.load import run_concurrently
 from tests.benchmarks.processes import get_cpu_seconds, measure_memory
 from tests.benchmarks.queries import RequestFactory
-from tests.support.servers import System
+from tests.support.system.servers import System
 
 USER_COUNT = 1_000
 SECONDS = 10

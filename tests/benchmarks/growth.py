@@ -18,8 +18,8 @@ import requests
 from common.domain.week import DAYS
 from tests.benchmarks.processes import measure_memory, start_services
 from tests.benchmarks.time_zones import ZONES, format_quarter
-from tests.support.factories import ALWAYS, create_user
-from tests.support.servers import Service
+from tests.support.system.servers import Service
+from tests.support.users.factories import ALWAYS, create_user
 
 GROUP_SIZES = (25, 50, 100, 200)
 VISITORS = 4

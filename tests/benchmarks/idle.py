@@ -13,8 +13,8 @@ from redis import Redis as Client
 
 from tests.benchmarks import population
 from tests.benchmarks.processes import Worker
-from tests.support.commands import command
-from tests.support.servers import Redis, eventually
+from tests.support.system.commands import command
+from tests.support.system.servers import Redis, eventually
 
 USER_COUNTS = (1_000, 1_000_000)
 IDLE_SECONDS = 20

@@ -6,9 +6,9 @@ from collections.abc import Iterator
 from tests.benchmarks import population
 from tests.benchmarks.load import Latencies, run_sequentially
 from tests.benchmarks.queries import RequestFactory
-from tests.support.redis_nodes.cluster import MASTERS, Cluster
-from tests.support.redis_nodes.network import DirectNetwork
-from tests.support.servers import System
+from tests.support.store.redis_nodes.cluster import MASTERS, Cluster
+from tests.support.store.redis_nodes.network import DirectNetwork
+from tests.support.system.servers import System
 
 SINGLE_NODE, CLUSTER = "single node", f"cluster of {MASTERS} masters"
 REPLICATED = f"{CLUSTER}, REDIS_REPLICAS=1"

@@ -16,7 +16,7 @@ import requests
 from tests.benchmarks.commands import measure_python
 from tests.benchmarks.office_data import BOOKINGS_PER_DAY, FIRST_DATE, email
 from tests.benchmarks.processes import get_cpu_seconds
-from tests.support.servers import ROOT, Redis, Service
+from tests.support.system.servers import ROOT, Redis, Service
 
 BOOKING_COUNTS = (3_000, 30_000)  # of one therapist
 STAFF_COUNT, WORKING_DAYS = 45, 60

@@ -10,7 +10,7 @@ from collections import defaultdict
 
 from redis import Redis
 
-from tests.support.servers import ROOT
+from tests.support.system.servers import ROOT
 from user_service.store import keys
 
 ZONES = ("Europe/Berlin", "America/New_York", "Asia/Kathmandu", "Australia/Lord_Howe", "UTC")

@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 from contextlib import ExitStack, contextmanager
 from pathlib import Path
 
-from tests.support.servers import Redis, Server, Service
+from tests.support.system.servers import Redis, Server, Service
 
 # Indexes into /proc/PID/stat after the command name. See proc_pid_stat(5).
 _OWN_CPU_FIELDS = slice(11, 13)  # utime, stime

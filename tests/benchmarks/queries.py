@@ -8,7 +8,7 @@ from urllib.parse import urlencode
 from tests.benchmarks.load import Request
 from tests.benchmarks.meetings import FIRST_DATE
 from tests.benchmarks.population import ZONES, email, grid
-from tests.support.servers import System
+from tests.support.system.servers import System
 
 WINDOW = {"start": FIRST_DATE.isoformat(), "timezone": ZONES[0]}
 DEFAULT_BATCH_SIZE = 100

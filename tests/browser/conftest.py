@@ -8,10 +8,11 @@ import requests
 from cryptography.fernet import Fernet
 from playwright.sync_api import Browser, Page, expect, sync_playwright
 
-from tests.support import chromium, factories, firefox
-from tests.support.browser import TIMEOUT_MILLISECONDS, TIMEZONE, OpenPage
-from tests.support.browser_drivers import ChromiumVisitor, SeleniumVisitor
-from tests.support.servers import System
+from tests.support.browsers import chromium, firefox
+from tests.support.browsers.browser import TIMEOUT_MILLISECONDS, TIMEZONE, OpenPage
+from tests.support.browsers.browser_drivers import ChromiumVisitor, SeleniumVisitor
+from tests.support.system.servers import System
+from tests.support.users import factories
 
 expect.set_options(timeout=TIMEOUT_MILLISECONDS)
 

@@ -2,9 +2,9 @@
 
 import pytest
 
-from tests.support.accessibility import assert_accessible, double_text_size
-from tests.support.browser import OpenPage
-from tests.support.servers import System
+from tests.support.browsers.accessibility import assert_accessible, double_text_size
+from tests.support.browsers.browser import OpenPage
+from tests.support.system.servers import System
 
 GROUP = "attendees=ann@example.org&attendees=bob@example.org"
 WEEK = "start=2030-01-07&end=2030-01-14&timezone=Europe/Berlin"

@@ -9,11 +9,11 @@ import requests
 from cryptography.fernet import Fernet
 from playwright.sync_api import expect
 
-from tests.support import commands
-from tests.support.browser import TIMEZONE, weekly_interval
-from tests.support.event_page import Event
-from tests.support.mail_server import MailServer
-from tests.support.servers import System, eventually
+from tests.support.browsers.browser import TIMEZONE, weekly_interval
+from tests.support.browsers.event_page import Event
+from tests.support.mail.mail_server import MailServer
+from tests.support.system import commands
+from tests.support.system.servers import System, eventually
 
 pytestmark = pytest.mark.extended
 

@@ -3,11 +3,11 @@
 import pytest
 from playwright.sync_api import expect
 
-from tests.support.browser import TIMEZONE
-from tests.support.event_page import Event
-from tests.support.factories import create_user
-from tests.support.oauth_calendars import CLIENT, Google
-from tests.support.servers import System
+from tests.support.browsers.browser import TIMEZONE
+from tests.support.browsers.event_page import Event
+from tests.support.calendars.oauth_calendars import CLIENT, Google
+from tests.support.system.servers import System
+from tests.support.users.factories import create_user
 
 pytestmark = pytest.mark.extended
 

@@ -8,9 +8,9 @@ import pytest
 import requests
 from playwright.sync_api import Locator, Page, expect
 
-from tests.support.accessibility import assert_accessible
-from tests.support.browser import PHONE, OpenPage
-from tests.support.servers import System
+from tests.support.browsers.accessibility import assert_accessible
+from tests.support.browsers.browser import PHONE, OpenPage
+from tests.support.system.servers import System
 
 pytestmark = pytest.mark.extended
 

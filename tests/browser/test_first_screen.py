@@ -6,10 +6,10 @@ import pytest
 import requests
 from playwright.sync_api import Page, expect
 
-from tests.support import factories
-from tests.support.browser import PHONE, TIMEZONE, OpenPage
-from tests.support.event_page import Event
-from tests.support.servers import System
+from tests.support.browsers.browser import PHONE, TIMEZONE, OpenPage
+from tests.support.browsers.event_page import Event
+from tests.support.system.servers import System
+from tests.support.users import factories
 
 SMALL_PHONE = PHONE | {"viewport": {"width": 390, "height": 664}, "timezone_id": TIMEZONE}
 

@@ -3,8 +3,8 @@
 import pytest
 from playwright.sync_api import Locator, Page, expect
 
-from tests.support.browser import PHONE, OpenPage
-from tests.support.servers import System
+from tests.support.browsers.browser import PHONE, OpenPage
+from tests.support.system.servers import System
 
 ANN, BOB = "ann@example.org", "bob@example.org"
 ATTENDEES = f"attendees={ANN}&attendees={BOB}&timezone=Europe/Berlin"

@@ -8,10 +8,10 @@ import pytest
 import requests
 from playwright.sync_api import expect
 
-from tests.support import factories
-from tests.support.accessibility import assert_accessible
-from tests.support.browser import PHONE, OpenPage
-from tests.support.servers import System
+from tests.support.browsers.accessibility import assert_accessible
+from tests.support.browsers.browser import PHONE, OpenPage
+from tests.support.system.servers import System
+from tests.support.users import factories
 
 DESKTOP = {"viewport": {"width": 1280, "height": 900}}
 CYD, DAN = "cyd@example.org", "dan@example.org"

@@ -4,10 +4,10 @@ import pytest
 from playwright.sync_api import Page, expect
 
 from tests import texts
-from tests.support.accessibility import assert_accessible, double_text_size
-from tests.support.browser import PHONE, TIMEZONE, OpenPage, find_untranslated_messages
-from tests.support.event_page import DAY, schedule_button
-from tests.support.servers import System
+from tests.support.browsers.accessibility import assert_accessible, double_text_size
+from tests.support.browsers.browser import PHONE, TIMEZONE, OpenPage, find_untranslated_messages
+from tests.support.browsers.event_page import DAY, schedule_button
+from tests.support.system.servers import System
 
 GROUP = "attendees=ann@example.org&attendees=bob@example.org"
 WEEK = "start=2030-01-07&end=2030-01-14&timezone=Europe/Berlin"

@@ -7,10 +7,10 @@ import pytest
 import requests
 from playwright.sync_api import expect
 
-from tests.support.browser import SWITCH_TAB, TIMEZONE
-from tests.support.event_page import DAY, Event, hour_cell, paint, respond
-from tests.support.releases import OldService, unpack_release
-from tests.support.servers import Service, eventually, free_port
+from tests.support.browsers.browser import SWITCH_TAB, TIMEZONE
+from tests.support.browsers.event_page import DAY, Event, hour_cell, paint, respond
+from tests.support.system.releases import OldService, unpack_release
+from tests.support.system.servers import Service, eventually, free_port
 
 pytestmark = pytest.mark.extended
 

@@ -9,10 +9,10 @@ import pytest
 import requests
 from playwright.sync_api import expect
 
-from tests.support import factories
-from tests.support.browser import PHONE, TIMEZONE, OpenPage, get_center
-from tests.support.event_page import DAY, Event, respond, save
-from tests.support.servers import System
+from tests.support.browsers.browser import PHONE, TIMEZONE, OpenPage, get_center
+from tests.support.browsers.event_page import DAY, Event, respond, save
+from tests.support.system.servers import System
+from tests.support.users import factories
 
 PAPER: Any = {"width": 718, "height": 1047}  # A4 without its margins, in CSS pixels
 DATES = [DAY + timedelta(days=number) for number in range(60)]

@@ -7,11 +7,20 @@ import pytest
 import requests
 from selenium.webdriver import Remote
 
-from tests.support import chromium, firefox, webkit
-from tests.support.browser import TIMEZONE, OpenPage
-from tests.support.browser_drivers import ChromiumVisitor, SeleniumVisitor, Visitor, button, field, hour, link, text
-from tests.support.event_page import DAY, Event
-from tests.support.servers import System, eventually
+from tests.support.browsers import chromium, firefox, webkit
+from tests.support.browsers.browser import TIMEZONE, OpenPage
+from tests.support.browsers.browser_drivers import (
+    ChromiumVisitor,
+    SeleniumVisitor,
+    Visitor,
+    button,
+    field,
+    hour,
+    link,
+    text,
+)
+from tests.support.browsers.event_page import DAY, Event
+from tests.support.system.servers import System, eventually
 
 OpenBrowser = Callable[[str], Visitor]
 

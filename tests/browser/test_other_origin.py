@@ -8,8 +8,8 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Browser
 
-from tests.support import factories
-from tests.support.servers import HOST, System
+from tests.support.system.servers import HOST, System
+from tests.support.users import factories
 
 pytestmark = pytest.mark.extended
 

@@ -6,9 +6,9 @@ from urllib.parse import urlencode
 import pytest
 import requests
 
-from tests.support import firefox, webkit
-from tests.support.browser import TIMEZONE
-from tests.support.browser_drivers import (
+from tests.support.browsers import firefox, webkit
+from tests.support.browsers.browser import TIMEZONE
+from tests.support.browsers.browser_drivers import (
     CachingChromiumVisitor,
     SeleniumVisitor,
     button,
@@ -18,8 +18,8 @@ from tests.support.browser_drivers import (
     text,
     week_cell,
 )
-from tests.support.event_page import DAY, Event
-from tests.support.servers import eventually
+from tests.support.browsers.event_page import DAY, Event
+from tests.support.system.servers import eventually
 
 MONDAY = DAY + timedelta(days=-DAY.weekday() % 7)
 TUESDAY, WEDNESDAY = (MONDAY + timedelta(days=number) for number in (1, 2))

@@ -6,11 +6,11 @@ from datetime import timedelta
 import pytest
 import requests
 
-from tests.support import firefox
-from tests.support.browser import SWITCH_TAB, TIMEZONE
-from tests.support.browser_drivers import CachingChromiumVisitor, SeleniumVisitor, field
-from tests.support.event_page import DAY, Event
-from tests.support.servers import eventually
+from tests.support.browsers import firefox
+from tests.support.browsers.browser import SWITCH_TAB, TIMEZONE
+from tests.support.browsers.browser_drivers import CachingChromiumVisitor, SeleniumVisitor, field
+from tests.support.browsers.event_page import DAY, Event
+from tests.support.system.servers import eventually
 
 pytestmark = [pytest.mark.extended, pytest.mark.parametrize("seed", [1, 2])]
 

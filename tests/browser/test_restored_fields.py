@@ -11,9 +11,9 @@ from urllib.parse import parse_qs, urlencode
 import pytest
 import requests
 
-from tests.support import firefox, webkit
-from tests.support.browser import SWITCH_TAB, TIMEZONE
-from tests.support.browser_drivers import (
+from tests.support.browsers import firefox, webkit
+from tests.support.browsers.browser import SWITCH_TAB, TIMEZONE
+from tests.support.browsers.browser_drivers import (
     ChromiumVisitor,
     SeleniumVisitor,
     button,
@@ -24,9 +24,9 @@ from tests.support.browser_drivers import (
     text,
     week_cell,
 )
-from tests.support.event_page import DAY, Event, at, now
-from tests.support.oauth_calendars import CLIENT, Google
-from tests.support.servers import HOST, ROOT, Service, eventually, free_port
+from tests.support.browsers.event_page import DAY, Event, at, now
+from tests.support.calendars.oauth_calendars import CLIENT, Google
+from tests.support.system.servers import HOST, ROOT, Service, eventually, free_port
 
 MONDAY = DAY + timedelta(days=-DAY.weekday() % 7)
 TUESDAY, WEDNESDAY, THURSDAY, FRIDAY = (MONDAY + timedelta(days=number) for number in range(1, 5))

@@ -7,10 +7,10 @@ import pytest
 import requests
 from playwright.sync_api import Request, expect
 
-from tests.support.accessibility import double_text_size
-from tests.support.browser import PHONE, TIMEZONE, OpenPage, Touchscreen, get_center, weekly_interval
-from tests.support.event_page import DAY, Event
-from tests.support.servers import System
+from tests.support.browsers.accessibility import double_text_size
+from tests.support.browsers.browser import PHONE, TIMEZONE, OpenPage, Touchscreen, get_center, weekly_interval
+from tests.support.browsers.event_page import DAY, Event
+from tests.support.system.servers import System
 
 
 @pytest.mark.extended

@@ -9,9 +9,9 @@ import pytest
 import requests
 from playwright.sync_api import Page, Route, expect
 
-from tests.support.browser import OpenPage
-from tests.support.event_page import DAY, Event, at, choose_start, schedule_button
-from tests.support.servers import System
+from tests.support.browsers.browser import OpenPage
+from tests.support.browsers.event_page import DAY, Event, at, choose_start, schedule_button
+from tests.support.system.servers import System
 
 pytestmark = pytest.mark.extended
 # The date there differs from the date in UTC, and does not change for an hour.

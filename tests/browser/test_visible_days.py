@@ -9,10 +9,10 @@ import requests
 from hypothesis import HealthCheck, Phase, example, given, settings
 from playwright.sync_api import Locator, Page, expect
 
-from tests.support.browser import PHONE, OpenPage
-from tests.support.event_page import Event, choose_start, open_heatmap, save, schedule_button
-from tests.support.polls_abroad import BERLIN, LOS_ANGELES, TUESDAY_TO_THURSDAY, PollAbroad, polls_abroad
-from tests.support.servers import System
+from tests.support.browsers.browser import PHONE, OpenPage
+from tests.support.browsers.event_page import Event, choose_start, open_heatmap, save, schedule_button
+from tests.support.pages.polls_abroad import BERLIN, LOS_ANGELES, TUESDAY_TO_THURSDAY, PollAbroad, polls_abroad
+from tests.support.system.servers import System
 
 pytestmark = pytest.mark.extended
 

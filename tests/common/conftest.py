@@ -7,8 +7,8 @@ from io import StringIO
 import pytest
 from rest_framework.test import APIClient
 
-from tests.support.service_settings import use_service_settings
-from tests.support.stub_server import StubServer
+from tests.support.api.stub_server import StubServer
+from tests.support.config.service_settings import use_service_settings
 
 
 @pytest.fixture(scope="package", autouse=True)

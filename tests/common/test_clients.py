@@ -12,8 +12,7 @@ import pytest
 from common import request_context
 from common.clients import RECONNECT_EVERY, ServiceClient
 from common.exceptions import BadGateway, DownstreamClientError, GatewayTimeout, ServiceUnavailable
-from tests.support.servers import ROOT, eventually, free_port
-from tests.support.stub_server import (
+from tests.support.api.stub_server import (
     HOST,
     Behavior,
     StubServer,
@@ -23,6 +22,7 @@ from tests.support.stub_server import (
     respond_with_problem,
     send_raw,
 )
+from tests.support.system.servers import ROOT, eventually, free_port
 
 SHORT_TIMEOUT = 0.4
 LONG_TIMEOUT = 20
@@ -223,7 +223,7 @@ def test_endless_response_is_cut_off(client: ServiceClient, stub_server: StubSer
 )
 def test_response_sent_byte_by_byte_times_out(stub_server: StubServer, before: bytes) -> None:
     stub_server.behave = stub_server.drip(before)
-    command = [sys.executable, "-m", "tests.support.gevent_request", stub_server.url, str(SHORT_TIMEOUT)]
+    command = [sys.executable, "-m", "tests.support.api.gevent_request", stub_server.url, str(SHORT_TIMEOUT)]
 
     output = subprocess.run(command, cwd=ROOT, capture_output=True, text=True, timeout=LONG_TIMEOUT, check=True).stdout
 

@@ -4,7 +4,7 @@ from typing import Any
 
 import pytest
 
-from tests.support.service_settings import evaluate_settings
+from tests.support.config.service_settings import evaluate_settings
 
 
 @pytest.mark.parametrize(

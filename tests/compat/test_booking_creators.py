@@ -3,11 +3,11 @@
 import pytest
 import requests
 
-from tests.support.access import ANN, BOB, auth_headers
-from tests.support.commands import run
-from tests.support.events import hour
-from tests.support.releases import PREVIOUS_RELEASE, OldService, unpack_release
-from tests.support.servers import Redis, Service
+from tests.support.access.tokens import ANN, BOB, auth_headers
+from tests.support.meetings.events import hour
+from tests.support.system.commands import run
+from tests.support.system.releases import PREVIOUS_RELEASE, OldService, unpack_release
+from tests.support.system.servers import Redis, Service
 
 
 @pytest.mark.long

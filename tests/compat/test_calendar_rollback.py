@@ -8,13 +8,13 @@ import pytest
 import requests
 from cryptography.fernet import Fernet
 
-from tests.support import factories
-from tests.support.caldav_servers import PASSWORD, USERNAME, Xandikos
-from tests.support.calendar_api import NINE, calendar, event, interval
-from tests.support.commands import command, run
-from tests.support.releases import PREVIOUS_RELEASE, OldService, unpack_release
-from tests.support.servers import HOST, ROOT, TIMEOUT_SECONDS, Redis, Service
-from tests.support.stub_server import StubServer, close_connection, respond_with
+from tests.support.api.stub_server import StubServer, close_connection, respond_with
+from tests.support.calendars.caldav_servers import PASSWORD, USERNAME, Xandikos
+from tests.support.calendars.calendar_api import NINE, calendar, event, interval
+from tests.support.system.commands import command, run
+from tests.support.system.releases import PREVIOUS_RELEASE, OldService, unpack_release
+from tests.support.system.servers import HOST, ROOT, TIMEOUT_SECONDS, Redis, Service
+from tests.support.users import factories
 
 pytestmark = pytest.mark.long
 ANN = factories.email("ann")

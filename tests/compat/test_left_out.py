@@ -6,14 +6,14 @@ import pytest
 import requests
 from cryptography.fernet import Fernet
 
-from tests.support.access import ANN, auth_headers
-from tests.support.commands import run
-from tests.support.mail_server import MailServer
-from tests.support.page_polls import SLOT, read_text
-from tests.support.pages import read_form
-from tests.support.releases import OldService, unpack_release
-from tests.support.servers import ROOT, Redis, Service, eventually
-from tests.support.worker import Worker
+from tests.support.access.tokens import ANN, auth_headers
+from tests.support.mail.mail_server import MailServer
+from tests.support.pages.page_polls import SLOT, read_text
+from tests.support.pages.parsing import read_form
+from tests.support.system.commands import run
+from tests.support.system.releases import OldService, unpack_release
+from tests.support.system.servers import ROOT, Redis, Service, eventually
+from tests.support.system.worker import Worker
 
 DORA = "dora@example.org"
 POLL = {"title": "Lunch", "timezone": "UTC", "weekdays": ["monday"], "start": "09:00", "end": "12:00"}

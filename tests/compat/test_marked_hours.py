@@ -5,12 +5,12 @@ import json
 import pytest
 import requests
 
-from tests.support.access import ANN, auth_headers
-from tests.support.commands import run
-from tests.support.page_polls import SLOT, read_text
-from tests.support.pages import read_form
-from tests.support.releases import OldService, unpack_release
-from tests.support.servers import Redis, Service
+from tests.support.access.tokens import ANN, auth_headers
+from tests.support.pages.page_polls import SLOT, read_text
+from tests.support.pages.parsing import read_form
+from tests.support.system.commands import run
+from tests.support.system.releases import OldService, unpack_release
+from tests.support.system.servers import Redis, Service
 
 
 @pytest.mark.long

@@ -13,11 +13,11 @@ from urllib.parse import urlencode
 import pytest
 import requests
 
-from tests.support import factories
-from tests.support.commands import run
-from tests.support.pages import read_form
-from tests.support.releases import OldService, unpack_release
-from tests.support.servers import Redis, Service
+from tests.support.pages.parsing import read_form
+from tests.support.system.commands import run
+from tests.support.system.releases import OldService, unpack_release
+from tests.support.system.servers import Redis, Service
+from tests.support.users import factories
 
 pytestmark = pytest.mark.long
 

@@ -8,14 +8,14 @@ import requests
 from cryptography.fernet import Fernet
 
 from tests.compat import stores
-from tests.support.access import ANN, auth_headers
-from tests.support.commands import run
-from tests.support.events import LUNCH
-from tests.support.mail_server import MailServer
-from tests.support.page_polls import read_text
-from tests.support.releases import PREVIOUS_RELEASE, OldService, unpack_release
-from tests.support.servers import ROOT, Redis, Service, eventually
-from tests.support.worker import Worker
+from tests.support.access.tokens import ANN, auth_headers
+from tests.support.mail.mail_server import MailServer
+from tests.support.meetings.events import LUNCH
+from tests.support.pages.page_polls import read_text
+from tests.support.system.commands import run
+from tests.support.system.releases import PREVIOUS_RELEASE, OldService, unpack_release
+from tests.support.system.servers import ROOT, Redis, Service, eventually
+from tests.support.system.worker import Worker
 from user_service.contrib.pages.cookies import KEY_COOKIES
 
 RELEASE_1_26 = "d58cc3e0"

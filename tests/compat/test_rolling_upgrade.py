@@ -12,11 +12,11 @@ from pathlib import Path
 import pytest
 import requests
 
-from tests.support import factories
-from tests.support.commands import run
-from tests.support.load_clients import Clients, post_user
-from tests.support.releases import PREVIOUS_RELEASE, OldService, unpack_release
-from tests.support.servers import HOST, ROOT, Redis, Server, Service, eventually, free_port
+from tests.support.system.commands import run
+from tests.support.system.load_clients import Clients, post_user
+from tests.support.system.releases import PREVIOUS_RELEASE, OldService, unpack_release
+from tests.support.system.servers import HOST, ROOT, Redis, Server, Service, eventually, free_port
+from tests.support.users import factories
 
 pytestmark = [
     pytest.mark.long,

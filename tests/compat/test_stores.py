@@ -11,10 +11,10 @@ import pytest
 import requests
 
 from tests.compat import stores
-from tests.support.commands import run
-from tests.support.releases import PREVIOUS_RELEASE
-from tests.support.servers import Redis, Service, eventually
-from tests.support.worker import Worker
+from tests.support.system.commands import run
+from tests.support.system.releases import PREVIOUS_RELEASE
+from tests.support.system.servers import Redis, Service, eventually
+from tests.support.system.worker import Worker
 from user_service.contrib.meetings.models import ApiBooking, PageBooking, Participant, Poll
 from user_service.contrib.meetings.store.codec import decode_event, encode_event
 from user_service.contrib.notifications import codec

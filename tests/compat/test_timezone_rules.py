@@ -6,13 +6,13 @@ import pytest
 import requests
 from cryptography.fernet import Fernet
 
-from tests.support import factories
-from tests.support.commands import run
-from tests.support.mail_server import MailServer
-from tests.support.releases import OldService, unpack_release
-from tests.support.servers import ROOT, Redis, eventually
-from tests.support.timezone_rules import install_former_rules
-from tests.support.worker import Worker
+from tests.support.config.timezone_rules import install_former_rules
+from tests.support.mail.mail_server import MailServer
+from tests.support.system.commands import run
+from tests.support.system.releases import OldService, unpack_release
+from tests.support.system.servers import ROOT, Redis, eventually
+from tests.support.system.worker import Worker
+from tests.support.users import factories
 
 pytestmark = [pytest.mark.long, pytest.mark.extended]
 

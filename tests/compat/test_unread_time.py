@@ -8,15 +8,15 @@ import requests
 from cryptography.fernet import Fernet
 
 from common.clock import current_minute
-from tests.support import factories
-from tests.support.caldav_servers import PASSWORD, USERNAME, Radicale
-from tests.support.calendar_api import calendar, event, interval
-from tests.support.commands import command
-from tests.support.oauth_calendars import CLIENT, Google, Microsoft
-from tests.support.releases import OldService, unpack_release
-from tests.support.servers import HOST, ROOT, TIMEOUT_SECONDS, Redis, Service
-from tests.support.stub_server import StubServer, respond_with
-from tests.support.unread_time import DAY_MINUTES, feed_server
+from tests.support.api.stub_server import StubServer, respond_with
+from tests.support.calendars.caldav_servers import PASSWORD, USERNAME, Radicale
+from tests.support.calendars.calendar_api import calendar, event, interval
+from tests.support.calendars.oauth_calendars import CLIENT, Google, Microsoft
+from tests.support.calendars.unread_time import DAY_MINUTES, feed_server
+from tests.support.system.commands import command
+from tests.support.system.releases import OldService, unpack_release
+from tests.support.system.servers import HOST, ROOT, TIMEOUT_SECONDS, Redis, Service
+from tests.support.users import factories
 from user_service.contrib.calendars.models import CalendarKind
 
 pytestmark = pytest.mark.long

@@ -11,8 +11,7 @@ from cryptography.fernet import Fernet
 
 from common.domain.intervals import merge
 from common.domain.timezones import to_epoch_minutes
-from tests.support import factories
-from tests.support.caldav_servers import (
+from tests.support.calendars.caldav_servers import (
     PASSWORD,
     USERNAME,
     CalDAVServer,
@@ -24,8 +23,9 @@ from tests.support.caldav_servers import (
     SOGo,
     Xandikos,
 )
-from tests.support.servers import TIMEOUT_SECONDS, Redis, Service, eventually
-from tests.support.worker import Worker
+from tests.support.system.servers import TIMEOUT_SECONDS, Redis, Service, eventually
+from tests.support.system.worker import Worker
+from tests.support.users import factories
 
 pytestmark = pytest.mark.outside
 

@@ -12,9 +12,10 @@ import requests
 from playwright.sync_api import Browser, Page, expect, sync_playwright
 
 from common.api import authentication
-from tests.support import chromium, commands
-from tests.support.real_provider import RealProvider, needs_node
-from tests.support.servers import HOST, Server, Service, free_port
+from tests.support.access.real_provider import RealProvider, needs_node
+from tests.support.browsers import chromium
+from tests.support.system import commands
+from tests.support.system.servers import HOST, Server, Service, free_port
 
 pytestmark = pytest.mark.outside
 

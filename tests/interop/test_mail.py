@@ -14,17 +14,17 @@ import pytest
 import requests
 from icalendar import Calendar
 
-from tests.support.commands import command
-from tests.support.factories import ALWAYS, create_user, email
-from tests.support.mail_programs import (
+from tests.support.api.threads import run_in_threads
+from tests.support.calendars.series_readers import READERS
+from tests.support.mail.mail_programs import (
     Exim,
     open_with_evolution,
     open_with_khal,
     read_invitation,
 )
-from tests.support.series_readers import READERS
-from tests.support.servers import Redis, Server, Service, eventually
-from tests.support.threads import run_in_threads
+from tests.support.system.commands import command
+from tests.support.system.servers import Redis, Server, Service, eventually
+from tests.support.users.factories import ALWAYS, create_user, email
 
 pytestmark = pytest.mark.outside
 

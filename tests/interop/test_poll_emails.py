@@ -5,11 +5,11 @@ import re
 import pytest
 import requests
 
-from tests.support.access import ANN, auth_headers
-from tests.support.commands import run
-from tests.support.mail_programs import Exim
-from tests.support.pages import read_form
-from tests.support.servers import HOST, System, eventually
+from tests.support.access.tokens import ANN, auth_headers
+from tests.support.mail.mail_programs import Exim
+from tests.support.pages.parsing import read_form
+from tests.support.system.commands import run
+from tests.support.system.servers import HOST, System, eventually
 
 pytestmark = pytest.mark.outside
 

@@ -8,11 +8,11 @@ from uuid import uuid4
 import pytest
 
 from compose.launcher.config import SERVICES, env_name
-from tests.support.gateway import Gateway
-from tests.support.pages import BROWSER, FormReader
-from tests.support.problems import assert_problem
-from tests.support.proxy import COMMANDS, NAME, Proxy
-from tests.support.servers import System
+from tests.support.api.problems import assert_problem
+from tests.support.pages.parsing import BROWSER, FormReader
+from tests.support.system.gateway import Gateway
+from tests.support.system.proxy import COMMANDS, NAME, Proxy
+from tests.support.system.servers import System
 
 pytestmark = pytest.mark.outside
 

@@ -7,9 +7,9 @@ from urllib.parse import urlencode
 import requests
 from playwright.sync_api import sync_playwright
 
-from tests.support import chromium
-from tests.support.commands import run
-from tests.support.servers import ROOT, System
+from tests.support.browsers import chromium
+from tests.support.system.commands import run
+from tests.support.system.servers import ROOT, System
 
 IMAGES = ROOT / ".github" / "images"
 ATTENDEES = [f"{name}@example.org" for name in ("ann", "bob", "cyd", "dee", "eva")]

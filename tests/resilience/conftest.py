@@ -4,7 +4,7 @@ from collections.abc import Iterator
 
 import pytest
 
-from tests.support.servers import Redis, Service, eventually
+from tests.support.system.servers import Redis, Service, eventually
 
 
 @pytest.fixture(scope="package")

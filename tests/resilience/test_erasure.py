@@ -10,16 +10,16 @@ from pathlib import Path
 import pytest
 import requests
 
-from tests.support.commands import Result, command, run
-from tests.support.factories import create_user
-from tests.support.rewrites import (
+from tests.support.store.rewrites import (
     count_rewrites,
     is_rewriting,
     let_time_pass_after_the_attempt,
     no_room_for_a_rewrite,
     slow_down_rewrites,
 )
-from tests.support.servers import HOST, ROOT, Redis, Service, eventually
+from tests.support.system.commands import Result, command, run
+from tests.support.system.servers import HOST, ROOT, Redis, Service, eventually
+from tests.support.users.factories import create_user
 from user_service.store import keys
 
 ANN = "ann@example.org"

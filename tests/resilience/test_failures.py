@@ -17,11 +17,11 @@ from urllib.parse import urlsplit
 import pytest
 import requests
 
-from tests.support import factories
-from tests.support.load_clients import Clients, post_user
-from tests.support.problems import assert_problem
-from tests.support.redis_data import stored_emails
-from tests.support.servers import ROOT, TIMEOUT_SECONDS, Redis, Server, Service, System, eventually
+from tests.support.api.problems import assert_problem
+from tests.support.store.redis_data import stored_emails
+from tests.support.system.load_clients import Clients, post_user
+from tests.support.system.servers import ROOT, TIMEOUT_SECONDS, Redis, Server, Service, System, eventually
+from tests.support.users import factories
 
 ANN = factories.email("ann")
 CLOCK_SHIFT_DIR = ROOT / "tests" / "clocks"

@@ -10,10 +10,10 @@ from contextlib import ExitStack
 import pytest
 import requests
 
-from tests.support.gateway import MAX_CONNECTIONS, Gateway
-from tests.support.problems import assert_problem
-from tests.support.servers import HOST, Redis, Service, eventually
-from tests.support.stub_server import StubServer, respond_with
+from tests.support.api.problems import assert_problem
+from tests.support.api.stub_server import StubServer, respond_with
+from tests.support.system.gateway import MAX_CONNECTIONS, Gateway
+from tests.support.system.servers import HOST, Redis, Service, eventually
 
 pytestmark = pytest.mark.skipif(not shutil.which("haproxy"), reason="haproxy is not installed")
 

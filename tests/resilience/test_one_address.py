@@ -11,13 +11,13 @@ import pytest
 import requests
 
 from compose.launcher.config import env_name, package_name
-from tests.support.commands import run
-from tests.support.gateway import Gateway
-from tests.support.pages import BROWSER, FormReader, find_loaded_urls
-from tests.support.problems import assert_problem
-from tests.support.routes import get_routes
-from tests.support.servers import HOST, Redis, Service, free_port
-from tests.support.stub_server import StubServer, respond_with
+from tests.support.api.problems import assert_problem
+from tests.support.api.routes import get_routes
+from tests.support.api.stub_server import StubServer, respond_with
+from tests.support.pages.parsing import BROWSER, FormReader, find_loaded_urls
+from tests.support.system.commands import run
+from tests.support.system.gateway import Gateway
+from tests.support.system.servers import HOST, Redis, Service, free_port
 
 pytestmark = [
     pytest.mark.long,

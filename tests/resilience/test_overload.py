@@ -12,10 +12,10 @@ from urllib.parse import urlsplit
 import pytest
 import requests
 
-from tests.support import factories
-from tests.support.pages import BROWSER
-from tests.support.problems import assert_problem
-from tests.support.servers import HOST, Redis, Service, eventually
+from tests.support.api.problems import assert_problem
+from tests.support.pages.parsing import BROWSER
+from tests.support.system.servers import HOST, Redis, Service, eventually
+from tests.support.users import factories
 
 LIMIT = 4
 TOO_MUCH = "The server is overloaded."

@@ -9,8 +9,8 @@ from pathlib import Path
 import pytest
 import requests
 
-from tests.support.raw_http import BODY_SECONDS, END, connect, read_until_closed, send_raw
-from tests.support.servers import Redis, Service, eventually
+from tests.support.api.raw_http import BODY_SECONDS, END, connect, read_until_closed, send_raw
+from tests.support.system.servers import Redis, Service, eventually
 
 BLOCK = b" " * 1_000_000
 BLOCKS = 100

@@ -15,9 +15,9 @@ import requests
 from requests.adapters import HTTPAdapter
 from urllib3.util import Retry
 
-from tests.support.gateway import Gateway
-from tests.support.pages import BROWSER, find_loaded_urls, read_form
-from tests.support.servers import HOST, System, free_port
+from tests.support.pages.parsing import BROWSER, find_loaded_urls, read_form
+from tests.support.system.gateway import Gateway
+from tests.support.system.servers import HOST, System, free_port
 
 pytestmark = pytest.mark.long
 

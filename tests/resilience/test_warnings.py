@@ -13,10 +13,10 @@ import requests
 from tzdata import IANA_VERSION
 
 from common import __version__
-from tests.support.commands import run
-from tests.support.metrics import labels, samples
-from tests.support.problems import assert_problem
-from tests.support.servers import ROOT, TIMEOUT_SECONDS, Redis, Service, eventually
+from tests.support.api.metrics import labels, samples
+from tests.support.api.problems import assert_problem
+from tests.support.system.commands import run
+from tests.support.system.servers import ROOT, TIMEOUT_SECONDS, Redis, Service, eventually
 from user_service.store.errors import RedisWarning
 
 NEW_USER = {"email": "eve@example.org", "name": "Eve"}

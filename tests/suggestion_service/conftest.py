@@ -8,8 +8,8 @@ from urllib.parse import urlsplit
 import pytest
 from rest_framework.test import APIClient
 
-from tests.support.servers import Service
-from tests.support.service_settings import use_service_settings
+from tests.support.config.service_settings import use_service_settings
+from tests.support.system.servers import Service
 
 
 @pytest.fixture(scope="package", autouse=True)

@@ -6,12 +6,12 @@ from typing import Any
 import pytest
 import requests
 
-from tests.support.factories import email, emails
-from tests.support.problems import assert_problem
-from tests.support.queries import DAY
-from tests.support.reference_model import minute
-from tests.support.servers import Service
-from tests.support.stub_server import StubServer, close_connection, in_sequence, respond_with, respond_with_problem
+from tests.support.api.problems import assert_problem
+from tests.support.api.stub_server import StubServer, close_connection, in_sequence, respond_with, respond_with_problem
+from tests.support.scheduling.queries import DAY
+from tests.support.scheduling.reference_model import minute
+from tests.support.system.servers import Service
+from tests.support.users.factories import email, emails
 
 ANN, BOB, FAY = email("ann"), email("bob"), email("fay")
 NINE, ELEVEN = minute("2026-11-23T09:00Z"), minute("2026-11-23T11:00Z")

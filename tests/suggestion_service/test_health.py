@@ -2,8 +2,8 @@
 
 import pytest
 
-from tests.support.commands import run
-from tests.support.servers import Service
+from tests.support.system.commands import run
+from tests.support.system.servers import Service
 
 
 @pytest.mark.parametrize(("path", "exit_code"), [("", 0), ("/availability", 1), ("/availability/", 1)])

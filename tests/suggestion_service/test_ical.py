@@ -8,12 +8,12 @@ from urllib.parse import unquote
 import pytest
 
 from suggestion_service import formatting
-from tests.support import ical_parsers
-from tests.support.commands import run
-from tests.support.factories import ALWAYS, StoreUser
-from tests.support.problems import CONTENT_TYPE, assert_problem
-from tests.support.queries import FUTURE_WEEK
-from tests.support.servers import Service
+from tests.support.api.problems import CONTENT_TYPE, assert_problem
+from tests.support.calendars import ical_parsers
+from tests.support.scheduling.queries import FUTURE_WEEK
+from tests.support.system.commands import run
+from tests.support.system.servers import Service
+from tests.support.users.factories import ALWAYS, StoreUser
 
 ICS = "text/calendar"
 # On the first Sunday, DST in Berlin repeats the hour from 2 to 3.

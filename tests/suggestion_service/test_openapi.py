@@ -1,6 +1,6 @@
 """The OpenAPI document of suggestion-service."""
 
-from tests.support import openapi
+from tests.support.api import openapi
 
 
 def test_the_openapi_document_matches_the_stored_one() -> None:

@@ -6,10 +6,10 @@ from collections.abc import Iterator
 import pytest
 
 from compose.launcher import conda_forge
-from tests.support import containers
-from tests.support.core_flow import REDIS_PASSWORD
-from tests.support.kubernetes import OVERLAYS, Cluster
-from tests.support.servers import HOST, Redis, System
+from tests.support.system import containers
+from tests.support.system.core_flow import REDIS_PASSWORD
+from tests.support.system.kubernetes import OVERLAYS, Cluster
+from tests.support.system.servers import HOST, Redis, System
 
 OLD_REDIS = """#!/bin/sh
 test "$1" = --version && exec echo 'Redis server v=6.0.16 sha=00000000:0 malloc=jemalloc-5.2.1 bits=64 build=0'

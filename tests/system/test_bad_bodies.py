@@ -8,9 +8,9 @@ from typing import NamedTuple
 import pytest
 import requests
 
-from tests.support import commands
-from tests.support.access import ANN, ROOT, auth_headers
-from tests.support.servers import System
+from tests.support.access.tokens import ANN, ROOT, auth_headers
+from tests.support.system import commands
+from tests.support.system.servers import System
 from user_service.access import crypto
 
 

@@ -13,8 +13,8 @@ import pytest
 
 from compose.launcher import conda_forge
 from compose.launcher.redis_server import find_redis_server
-from tests.support.documentation import NEWEST_PYTHON, OLDEST_PYTHON
-from tests.support.servers import HOST, ROOT, Server, System, eventually
+from tests.support.system.documentation import NEWEST_PYTHON, OLDEST_PYTHON
+from tests.support.system.servers import HOST, ROOT, Server, System, eventually
 
 PYTHON = Path(sys.executable).resolve()
 UV = Path(sys.executable).with_name("uv")

@@ -16,9 +16,9 @@ import requests
 
 from compose.launcher.data_dir import lock_data_dir
 from compose.launcher.shared_settings import find_shared_variables, share_settings, use_shared_settings
-from tests.support.oauth_calendars import CLIENT, Google
-from tests.support.servers import ROOT, TIMEOUT_SECONDS, Redis, System, eventually
-from tests.support.worker import CalendarOwner
+from tests.support.calendars.oauth_calendars import CLIENT, Google
+from tests.support.system.servers import ROOT, TIMEOUT_SECONDS, Redis, System, eventually
+from tests.support.system.worker import CalendarOwner
 
 PORTS = {"user-service": 9001, "redis": 9379}
 EXTERNAL_REDIS = "redis://redis.example.org:6379/0"

@@ -9,9 +9,9 @@ from pathlib import Path
 import pytest
 import yaml
 
-from tests.support.containers import FILE, Compose
-from tests.support.containers import SETTINGS as READ
-from tests.support.servers import ROOT
+from tests.support.system.containers import FILE, Compose
+from tests.support.system.containers import SETTINGS as READ
+from tests.support.system.servers import ROOT
 
 MANUAL = (ROOT / "common/manual/operating/settings.md").read_text()
 LISTED = set(re.findall(r"`([A-Z][A-Z0-9_]+)`", "".join(re.findall(r"^\| (`.+?`) \|", MANUAL, re.MULTILINE))))

@@ -15,17 +15,17 @@ import redis
 import requests
 
 from compose.launcher import config
-from tests.support.commands import command
-from tests.support.documentation import MANUAL_PAGES, crawl_manual
-from tests.support.problems import assert_problem
-from tests.support.servers import ROOT, Service
+from tests.support.api.problems import assert_problem
+from tests.support.system.commands import command
+from tests.support.system.documentation import MANUAL_PAGES, crawl_manual
+from tests.support.system.servers import ROOT, Service
 
 GRID = [[int(day < 5 and 9 <= hour < 12) for hour in range(24)] for day in range(7)]
 ANN, BOB = "ann@example.org", "bob@example.org"
 OPTIONAL_PATHS = ("/start", "/week", "/event/new", "/find", "/heatmap", "/availability/heatmap", "/login/tokens")
 PACKAGES = ("common", *map(config.package_name, config.SERVICES))
 LONG = pytest.mark.long
-SERVICE_TEST_PACKAGES = ["access", "availability_service", "common", "suggestion_service", "user_service"]
+SERVICE_TEST_PACKAGES = ["availability_service", "common", "suggestion_service", "user_service"]
 
 
 @pytest.fixture(scope="module", params=["without the folders", pytest.param("with ADDITIONS=none", marks=LONG)])
@@ -155,7 +155,6 @@ def test_import_contracts_hold(code: Path) -> None:
 @pytest.mark.long
 @pytest.mark.parametrize("suite", SERVICE_TEST_PACKAGES)
 def test_all_tests_of_the_core_pass(code: Path, suite: str) -> None:
-    """The suite `access` has ACCESS=token."""
     result = subprocess.run(
         [sys.executable, "-m", "pytest", f"tests/{suite}", "-m", "quick", "-q", "-p", "no:cacheprovider"],
         cwd=code,

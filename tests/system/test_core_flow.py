@@ -8,7 +8,7 @@ import pytest
 import requests
 from tzdata import IANA_VERSION
 
-from tests.support.core_flow import (
+from tests.support.system.core_flow import (
     REDIS_PASSWORD,
     TIMEOUT_SECONDS,
     assert_group_gets_its_meeting,
@@ -18,7 +18,7 @@ from tests.support.core_flow import (
     fetch_suggestions,
     is_healthy,
 )
-from tests.support.servers import Redis, System, eventually
+from tests.support.system.servers import Redis, System, eventually
 
 pytestmark = pytest.mark.quick
 

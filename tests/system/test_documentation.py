@@ -12,7 +12,8 @@ import pytest
 import redis
 
 from compose.launcher.config import REDIS, REDIS_PORT, SERVICES, env_name
-from tests.support.documentation import (
+from tests.support.config.environment import SETTINGS_PAGE
+from tests.support.system.documentation import (
     MANUAL,
     MANUAL_PAGES,
     PAGES,
@@ -24,8 +25,7 @@ from tests.support.documentation import (
     parse_session,
     to_anchor,
 )
-from tests.support.environment import SETTINGS_PAGE
-from tests.support.servers import ROOT, System
+from tests.support.system.servers import ROOT, System
 
 CODE = ["common/**/*.py", "*_service/**/*.py", "compose/**/*.py"]
 READ = re.compile(r'\benv\.\w+\(\s*"(\w+)"|\bos\.environ(?:\.get\(|\[)"(\w+)"')

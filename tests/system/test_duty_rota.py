@@ -4,9 +4,9 @@ from datetime import UTC, datetime, timedelta
 
 import requests
 
-from tests.support.calendar_files import calendar, event
-from tests.support.factories import ALWAYS, create_user
-from tests.support.servers import eventually
+from tests.support.calendars.calendar_files import calendar, event
+from tests.support.system.servers import eventually
+from tests.support.users.factories import ALWAYS, create_user
 
 
 def test_last_turn_of_a_rota_is_neither_booked_nor_suggested(system):

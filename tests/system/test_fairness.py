@@ -7,7 +7,7 @@ import pytest
 import requests
 
 from tests.benchmarks import population
-from tests.support.servers import System
+from tests.support.system.servers import System
 
 pytestmark = pytest.mark.long
 

@@ -12,8 +12,8 @@ import redis
 import requests
 
 from compose.launcher.config import SERVICES
-from tests.support.pages import BROWSER, read_form
-from tests.support.servers import ROOT, System, eventually
+from tests.support.pages.parsing import BROWSER, read_form
+from tests.support.system.servers import ROOT, System, eventually
 
 
 def browse(url: str) -> requests.Response:

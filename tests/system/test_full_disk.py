@@ -8,12 +8,12 @@ import pytest
 import redis
 import requests
 
-from tests.support import factories
-from tests.support.containers import REDIS_IMAGE, docker
-from tests.support.load_clients import Clients, post_user
-from tests.support.problems import assert_problem
-from tests.support.redis_data import stored_emails
-from tests.support.servers import HOST, ROOT, Service, eventually, free_port
+from tests.support.api.problems import assert_problem
+from tests.support.store.redis_data import stored_emails
+from tests.support.system.containers import REDIS_IMAGE, docker
+from tests.support.system.load_clients import Clients, post_user
+from tests.support.system.servers import HOST, ROOT, Service, eventually, free_port
+from tests.support.users import factories
 
 pytestmark = pytest.mark.compose
 

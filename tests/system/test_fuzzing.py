@@ -14,7 +14,7 @@ import requests
 from cryptography.fernet import Fernet
 
 from compose.launcher.config import SERVICES
-from tests.support.servers import System
+from tests.support.system.servers import System
 
 pytestmark = pytest.mark.fuzz
 

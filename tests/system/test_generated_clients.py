@@ -20,10 +20,10 @@ from typing import Any
 import pytest
 import requests
 
-from tests.support import commands
-from tests.support.emulators import install, pip_install
-from tests.support.servers import ROOT, Redis, Service, System
-from tests.support.stub_server import StubServer, respond_with
+from tests.support.api.stub_server import StubServer, respond_with
+from tests.support.calendars.emulators import install, pip_install
+from tests.support.system import commands
+from tests.support.system.servers import ROOT, Redis, Service, System
 
 pytestmark = pytest.mark.long
 

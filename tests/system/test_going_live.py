@@ -15,12 +15,12 @@ import pytest
 from playwright.sync_api import Page, expect, sync_playwright
 
 from compose.launcher.config import SERVICES, env_name
-from tests.support import chromium
-from tests.support.containers import TIMEOUT_SECONDS, get_clean_env
-from tests.support.debian import unpack
-from tests.support.documentation import describe_difference, parse_session, read_first_token_command
-from tests.support.proxy import MANUAL, NAME, Proxy
-from tests.support.servers import HOST, ROOT, eventually, free_port
+from tests.support.browsers import chromium
+from tests.support.system.containers import TIMEOUT_SECONDS, get_clean_env
+from tests.support.system.debian import unpack
+from tests.support.system.documentation import describe_difference, parse_session, read_first_token_command
+from tests.support.system.proxy import MANUAL, NAME, Proxy
+from tests.support.system.servers import HOST, ROOT, eventually, free_port
 
 pytestmark = pytest.mark.compose
 

@@ -8,8 +8,8 @@ from textwrap import dedent
 import pytest
 import requests
 
-from tests.support.factories import create_user
-from tests.support.servers import ROOT, Redis, Service
+from tests.support.system.servers import ROOT, Redis, Service
+from tests.support.users.factories import create_user
 
 URLPATTERNS = "urlpatterns = service_urls(\n"
 _FILE_AND_CODE = re.compile(r"^\d\. [^\n]*`(\S+\.py)`.*?```python\n(.*?) *```", re.MULTILINE | re.DOTALL)

@@ -12,8 +12,8 @@ from datetime import UTC, datetime, timedelta
 import pytest
 import requests
 
-from tests.support import factories
-from tests.support.servers import System, eventually
+from tests.support.system.servers import System, eventually
+from tests.support.users import factories
 from user_service.contrib.calendars.sandbox.runner import CPU_SECONDS
 
 pytestmark = pytest.mark.long

@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.support.servers import HOST, ROOT, Redis
+from tests.support.system.servers import HOST, ROOT, Redis
 
 TEST_THAT_FLUSHES = "tests/user_service/test_health.py"
 SETTINGS = {

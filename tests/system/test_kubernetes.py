@@ -9,8 +9,8 @@ import requests
 import yaml
 
 from compose.launcher.config import SERVICES, env_name
-from tests.support.kubernetes import FIELDS, GATEWAY, PARTS, READER, REDIS, Cluster, Manifest, find_pod_names
-from tests.support.servers import HOST, ROOT, Service, eventually, free_port
+from tests.support.system.kubernetes import FIELDS, GATEWAY, PARTS, READER, REDIS, Cluster, Manifest, find_pod_names
+from tests.support.system.servers import HOST, ROOT, Service, eventually, free_port
 
 pytestmark = pytest.mark.long
 

@@ -14,12 +14,12 @@ import requests
 
 from common import __version__
 from compose.launcher.config import SERVICES
-from tests.support.backups import BACKUP_CHECKS, Operator
-from tests.support.certificates import create_server_context
-from tests.support.containers import REDIS_IMAGE
-from tests.support.documentation import read_first_token_command
-from tests.support.kubernetes import NAME, READER, REGISTRY, Checkout, Cluster, read_commands, run
-from tests.support.servers import eventually
+from tests.support.system.backups import BACKUP_CHECKS, Operator
+from tests.support.system.certificates import create_server_context
+from tests.support.system.containers import REDIS_IMAGE
+from tests.support.system.documentation import read_first_token_command
+from tests.support.system.kubernetes import NAME, READER, REGISTRY, Checkout, Cluster, read_commands, run
+from tests.support.system.servers import eventually
 
 pytestmark = pytest.mark.kubernetes
 

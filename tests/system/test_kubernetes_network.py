@@ -7,7 +7,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from compose.launcher.config import SERVICES
-from tests.support.kubernetes import GATEWAY, NAME, NAMESPACE_NAME, READER, REDIS, Cluster, Peer
+from tests.support.system.kubernetes import GATEWAY, NAME, NAMESPACE_NAME, READER, REDIS, Cluster, Peer
 
 pytestmark = pytest.mark.long
 

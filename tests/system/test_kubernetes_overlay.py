@@ -8,7 +8,7 @@ import kubernetes_validate
 import pytest
 
 from compose.launcher.config import SERVICES
-from tests.support.kubernetes import GATEWAY, OVERLAYS, READER, REDIS, REGISTRY, Checkout, Cluster, Peer
+from tests.support.system.kubernetes import GATEWAY, OVERLAYS, READER, REDIS, REGISTRY, Checkout, Cluster, Peer
 
 pytestmark = pytest.mark.long
 

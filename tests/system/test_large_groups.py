@@ -10,7 +10,7 @@ from typing import Any
 import pytest
 import requests
 
-from tests.support.servers import ROOT, System
+from tests.support.system.servers import ROOT, System
 
 COUNT = 10_000
 ZONES = ("Europe/Berlin", "Asia/Kathmandu", "America/New_York")

@@ -9,7 +9,7 @@ import pytest
 from packaging.requirements import Requirement
 from packaging.utils import canonicalize_name
 
-from tests.support.servers import ROOT
+from tests.support.system.servers import ROOT
 
 SERVICES = ("user_service", "availability_service", "suggestion_service")
 

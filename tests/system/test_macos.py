@@ -5,12 +5,12 @@ from pathlib import Path
 import pytest
 import requests
 
-from tests.support.factories import create_user
-from tests.support.oauth_calendars import CLIENT, Google
-from tests.support.processes import kill_program
-from tests.support.provider import AUDIENCE, CLIENT_ID, Provider
-from tests.support.servers import ROOT, System, eventually
-from tests.support.worker import HOUR, NINE, WEEKLY_MEETING_ICS, CalendarOwner
+from tests.support.access.provider import AUDIENCE, CLIENT_ID, Provider
+from tests.support.calendars.oauth_calendars import CLIENT, Google
+from tests.support.system.processes import kill_program
+from tests.support.system.servers import ROOT, System, eventually
+from tests.support.system.worker import HOUR, NINE, WEEKLY_MEETING_ICS, CalendarOwner
+from tests.support.users.factories import create_user
 
 pytestmark = pytest.mark.long
 

@@ -5,8 +5,8 @@ import re
 import pytest
 import requests
 
-from tests.support.documentation import MANUAL_PAGES, crawl_manual
-from tests.support.servers import System
+from tests.support.system.documentation import MANUAL_PAGES, crawl_manual
+from tests.support.system.servers import System
 
 PREFIXES = [("user-service", ""), ("availability-service", "/availability"), ("suggestion-service", "/suggestions")]
 

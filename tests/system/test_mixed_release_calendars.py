@@ -11,13 +11,13 @@ import pytest
 import requests
 from cryptography.fernet import Fernet
 
-from tests.support.calendar_providers import EVENT, PASSWORD, USERNAME, Nextcloud, multistatus, response
-from tests.support.factories import create_user
-from tests.support.oauth_calendars import CLIENT, Google, Microsoft
-from tests.support.releases import PREVIOUS_RELEASE, OldService, unpack_release
-from tests.support.servers import ROOT, Redis, Service
-from tests.support.stub_server import respond_with
-from tests.support.worker import HOUR, NINE, CalendarOwner
+from tests.support.api.stub_server import respond_with
+from tests.support.calendars.calendar_providers import EVENT, PASSWORD, USERNAME, Nextcloud, multistatus, response
+from tests.support.calendars.oauth_calendars import CLIENT, Google, Microsoft
+from tests.support.system.releases import PREVIOUS_RELEASE, OldService, unpack_release
+from tests.support.system.servers import ROOT, Redis, Service
+from tests.support.system.worker import HOUR, NINE, CalendarOwner
+from tests.support.users.factories import create_user
 
 pytestmark = pytest.mark.long
 

@@ -9,10 +9,10 @@ import pytest
 import requests
 
 from common import __version__
-from tests.support.factories import ALWAYS, create_user
-from tests.support.pages import read_form
-from tests.support.releases import PREVIOUS_RELEASE, OldService, list_earlier_releases, unpack_release
-from tests.support.servers import Redis, Service
+from tests.support.pages.parsing import read_form
+from tests.support.system.releases import PREVIOUS_RELEASE, OldService, list_earlier_releases, unpack_release
+from tests.support.system.servers import Redis, Service
+from tests.support.users.factories import ALWAYS, create_user
 
 pytestmark = pytest.mark.long
 

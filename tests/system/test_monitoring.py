@@ -9,9 +9,9 @@ import pytest
 import requests
 import yaml
 
-from tests.support.debian import unpack
-from tests.support.servers import HOST, ROOT, TIMEOUT_SECONDS, Redis, Server, Service, eventually, free_port
-from tests.support.worker import Worker
+from tests.support.system.debian import unpack
+from tests.support.system.servers import HOST, ROOT, TIMEOUT_SECONDS, Redis, Server, Service, eventually, free_port
+from tests.support.system.worker import Worker
 
 pytestmark = pytest.mark.long
 

@@ -12,9 +12,9 @@ import redis
 import requests
 
 from common.config.optional_apps import OPTIONAL_APPS
-from tests.support.commands import command, run
-from tests.support.servers import HOST, ROOT, Service, eventually, free_port
-from tests.support.worker import Worker
+from tests.support.system.commands import command, run
+from tests.support.system.servers import HOST, ROOT, Service, eventually, free_port
+from tests.support.system.worker import Worker
 
 pytestmark = pytest.mark.long
 

@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.support.servers import TIMEOUT_SECONDS, Service
+from tests.support.system.servers import TIMEOUT_SECONDS, Service
 
 SAFE = {
     "PRODUCTION": "true",

@@ -12,9 +12,9 @@ import redis
 import requests
 
 from compose.launcher.redis_server import find_redis_server
-from tests.support import commands
-from tests.support.processes import kill_program
-from tests.support.servers import HOST, ROOT, Redis, System, eventually
+from tests.support.system import commands
+from tests.support.system.processes import kill_program
+from tests.support.system.servers import HOST, ROOT, Redis, System, eventually
 
 REMINDER = "start once with ACCESS=open"
 

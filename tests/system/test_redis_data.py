@@ -15,10 +15,10 @@ import requests
 from redis import ResponseError
 
 from compose.launcher.data_dir import lock_data_dir
-from tests.support.commands import Result
-from tests.support.events import MONDAY
-from tests.support.factories import create_user, email
-from tests.support.servers import ROOT, TIMEOUT_SECONDS, Redis, System, eventually
+from tests.support.meetings.events import MONDAY
+from tests.support.system.commands import Result
+from tests.support.system.servers import ROOT, TIMEOUT_SECONDS, Redis, System, eventually
+from tests.support.users.factories import create_user, email
 from user_service.store import keys
 
 BOB = keys.user(email("bob"))

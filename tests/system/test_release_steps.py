@@ -7,8 +7,8 @@ import yaml
 
 from common import __version__
 from tests.compat import stores
-from tests.support.releases import PREVIOUS_RELEASE, list_earlier_releases
-from tests.support.servers import ROOT
+from tests.support.system.releases import PREVIOUS_RELEASE, list_earlier_releases
+from tests.support.system.servers import ROOT
 
 pytestmark = pytest.mark.quick
 

@@ -9,8 +9,8 @@ from urllib.parse import urlsplit
 import pytest
 import requests
 
-from tests.support.commands import command
-from tests.support.servers import ROOT, Service, eventually
+from tests.support.system.commands import command
+from tests.support.system.servers import ROOT, Service, eventually
 
 pytestmark = pytest.mark.long
 

@@ -5,7 +5,7 @@ import sys
 
 import pytest
 
-from tests.support.servers import ROOT
+from tests.support.system.servers import ROOT
 
 GATE_FILE = "tests/system/test_lock_files.py"
 LONG_FILE = "tests/system/test_macos.py"

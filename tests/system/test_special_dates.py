@@ -20,10 +20,11 @@ from icalendar import Calendar, Event
 from common.domain.recurrence import FREQUENCIES
 from common.domain.week import DAYS
 from suggestion_service.models import PREFERENCES
-from tests.support import commands, factories
-from tests.support.pages import BROWSER, FormReader
-from tests.support.routes import EXAMPLES, get_routes
-from tests.support.servers import ROOT, System, eventually
+from tests.support.api.routes import EXAMPLES, get_routes
+from tests.support.pages.parsing import BROWSER, FormReader
+from tests.support.system import commands
+from tests.support.system.servers import ROOT, System, eventually
+from tests.support.users import factories
 
 pytestmark = pytest.mark.long
 

@@ -10,8 +10,8 @@ from django.core.exceptions import ImproperlyConfigured
 
 from compose.launcher import config
 from compose.launcher.checks import check_ports, check_redis
-from tests.support import processes
-from tests.support.servers import HOST, Redis, System, free_port
+from tests.support.system import processes
+from tests.support.system.servers import HOST, Redis, System, free_port
 
 CORRUPT = {
     "appendonly.aof.manifest": "file appendonly.aof.1.incr.aof seq 1 type i\n",

@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.support.servers import ROOT, TIMEOUT_SECONDS
+from tests.support.system.servers import ROOT, TIMEOUT_SECONDS
 
 pytestmark = [
     pytest.mark.long,
@@ -16,7 +16,7 @@ pytestmark = [
 
 PROGRAM = """
 import multiprocessing, sys, threading, time
-from tests.support.servers import Redis
+from tests.support.system.servers import Redis
 
 threading.Event().wait(0.01)
 multiprocessing.Semaphore(0).acquire(timeout=0.01)

@@ -10,8 +10,8 @@ import pytest
 import redis
 import requests
 
-from tests.support.servers import Redis, Service, eventually
-from tests.support.worker import WEEKLY_MEETING_ICS, Worker
+from tests.support.system.servers import Redis, Service, eventually
+from tests.support.system.worker import WEEKLY_MEETING_ICS, Worker
 
 pytestmark = pytest.mark.long
 

@@ -6,7 +6,7 @@ import pytest
 import requests
 from cryptography.fernet import Fernet
 
-from tests.support.servers import HOST, ROOT, TIMEOUT_SECONDS, Service, free_port
+from tests.support.system.servers import HOST, ROOT, TIMEOUT_SECONDS, Service, free_port
 
 SECRET = "0pen5esame"
 KEY = SECRET + Fernet.generate_key().decode()[len(SECRET) :]

@@ -7,9 +7,9 @@ import pytest
 import requests
 
 from common import __version__
-from tests.support.problems import assert_problem, get_field_errors
-from tests.support.servers import Redis, Service, eventually
-from tests.support.user_data import NEVER, interval
+from tests.support.api.problems import assert_problem, get_field_errors
+from tests.support.system.servers import Redis, Service, eventually
+from tests.support.users.user_data import NEVER, interval
 
 ANN = "/users/ann@example.org"
 USER, PASSWORD = "w2meet", "s3cret"

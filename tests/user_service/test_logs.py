@@ -13,7 +13,7 @@ import pytest
 import requests
 from django.conf import settings
 
-from tests.support.servers import Service, eventually
+from tests.support.system.servers import Service, eventually
 from user_service.store import keys
 
 pytestmark = pytest.mark.long

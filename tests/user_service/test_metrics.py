@@ -13,9 +13,9 @@ import pytest
 import requests
 from rest_framework.test import APIClient
 
-from tests.support.metrics import labels, sample, samples
-from tests.support.problems import assert_problem, get_field_errors
-from tests.support.servers import HOST, Redis, Service, eventually, free_port
+from tests.support.api.metrics import labels, sample, samples
+from tests.support.api.problems import assert_problem, get_field_errors
+from tests.support.system.servers import HOST, Redis, Service, eventually, free_port
 
 ROUTE = "/users/<path:email>"
 

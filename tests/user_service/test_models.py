@@ -11,7 +11,7 @@ from hypothesis import strategies as st
 
 from common.domain import week
 from common.domain.timezones import get_timezone_names
-from tests.support.reference_model import weeks
+from tests.support.scheduling.reference_model import weeks
 from user_service import etags, models
 from user_service.models import Sharing, SharingRule, User
 

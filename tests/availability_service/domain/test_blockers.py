@@ -9,8 +9,8 @@ from availability_service.domain import find_blockers, list_earliest_meetings
 from common.domain.group import AttendeeIndex, Quorum, Segment
 from common.domain.timezones import get_timezone
 from common.domain.window import Window
-from tests.support.properties import min_examples
-from tests.support.reference_model import can_meet_without, runs
+from tests.support.scheduling.properties import min_examples
+from tests.support.scheduling.reference_model import can_meet_without, runs
 
 INDEX = AttendeeIndex(tuple("abcde"))
 GROUP, POOL = frozenset("abc"), frozenset("de")

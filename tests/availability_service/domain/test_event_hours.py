@@ -7,7 +7,7 @@ from hypothesis import strategies as st
 
 from availability_service.domain import limit_to_hours
 from common.domain.group import Segment
-from tests.support.properties import min_examples
+from tests.support.scheduling.properties import min_examples
 
 END = 30
 

@@ -9,9 +9,9 @@ from hypothesis import strategies as st
 from availability_service.domain import build_timeline, filter_by_quorum
 from availability_service.models import Attendee
 from common.domain.group import NO_AVAILABILITY, NO_OVERLAP, AttendeeIndex, EmptyReason, Quorum, Segment
-from tests.support.properties import min_examples
-from tests.support.reference_model import Attendee as ModelAttendee
-from tests.support.reference_model import presence, queries, runs
+from tests.support.scheduling.properties import min_examples
+from tests.support.scheduling.reference_model import Attendee as ModelAttendee
+from tests.support.scheduling.reference_model import presence, queries, runs
 
 ANN, BOB, CYD = 0b100, 0b010, 0b001
 ALL = ANN | BOB | CYD

@@ -15,8 +15,8 @@ from common.domain.group import AttendeeIndex, Segment
 from common.domain.intervals import get_utc_offsets
 from common.domain.timezones import get_timezone, get_timezone_names
 from common.domain.week import DAYS, NEVER, DayInterval, day_from_range, from_intervals
-from tests.support.properties import min_examples
-from tests.support.reference_model import (
+from tests.support.scheduling.properties import min_examples
+from tests.support.scheduling.reference_model import (
     ALWAYS,
     DAY,
     QUARTERS,
@@ -30,7 +30,7 @@ from tests.support.reference_model import (
     queries,
     runs,
 )
-from tests.support.reference_model import Attendee as ModelAttendee
+from tests.support.scheduling.reference_model import Attendee as ModelAttendee
 
 BERLIN = get_timezone("Europe/Berlin")
 KATHMANDU = get_timezone("Asia/Kathmandu")

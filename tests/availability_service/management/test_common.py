@@ -5,9 +5,9 @@ from typing import Any
 
 import pytest
 
-from tests.support.commands import call, run, run_on_terminal
-from tests.support.factories import StoreUser, email
-from tests.support.servers import HOST, free_port
+from tests.support.system.commands import call, run, run_on_terminal
+from tests.support.system.servers import HOST, free_port
+from tests.support.users.factories import StoreUser, email
 
 ANN, BOB, CYD = map(email, ("ann", "bob", "cyd"))
 WINDOW = ["--start", "2026-11-23", "--end", "2026-11-24"]

@@ -3,9 +3,9 @@
 import pytest
 from rest_framework.test import APIClient
 
-from tests.support.factories import StoreUser
-from tests.support.pages import BROWSER, read_raw_body
-from tests.support.queries import WEEK
+from tests.support.pages.parsing import BROWSER, read_raw_body
+from tests.support.scheduling.queries import WEEK
+from tests.support.users.factories import StoreUser
 
 
 def test_a_browser_gets_the_browsable_api(store_user: StoreUser, client: APIClient) -> None:

@@ -5,9 +5,9 @@ from typing import Any
 import requests
 from rest_framework.test import APIClient
 
-from tests.support.factories import ALWAYS, StoreUser
-from tests.support.queries import WEEK, SendQuery, list_common_intervals
-from tests.support.servers import Service
+from tests.support.scheduling.queries import WEEK, SendQuery, list_common_intervals
+from tests.support.system.servers import Service
+from tests.support.users.factories import ALWAYS, StoreUser
 
 
 def test_two_attendees_meet_when_both_are_free(store_user: StoreUser, common: SendQuery) -> None:

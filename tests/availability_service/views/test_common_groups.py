@@ -6,8 +6,8 @@ import pytest
 from rest_framework.test import APIClient
 
 from common.domain.week import DAYS
-from tests.support.factories import StoreUser, email
-from tests.support.queries import WEEK, SendQuery, list_common_intervals
+from tests.support.scheduling.queries import WEEK, SendQuery, list_common_intervals
+from tests.support.users.factories import StoreUser, email
 
 
 @pytest.fixture

@@ -7,10 +7,10 @@ import pytest
 import redis
 from rest_framework.test import APIClient
 
-from tests.support.factories import StoreUser, email, emails
-from tests.support.problems import get_field_errors
-from tests.support.queries import SendQuery
-from tests.support.servers import Service, eventually
+from tests.support.api.problems import get_field_errors
+from tests.support.scheduling.queries import SendQuery
+from tests.support.system.servers import Service, eventually
+from tests.support.users.factories import StoreUser, email, emails
 
 PATH = "/availability/common"
 

@@ -6,9 +6,9 @@ from datetime import datetime
 import pytest
 from time_machine import TimeMachineFixture
 
-from tests.support.factories import ALWAYS, StoreUser
-from tests.support.queries import SendQuery, list_common_intervals
-from tests.support.reference_model import minute
+from tests.support.scheduling.queries import SendQuery, list_common_intervals
+from tests.support.scheduling.reference_model import minute
+from tests.support.users.factories import ALWAYS, StoreUser
 
 Freeze = Callable[[str], None]
 

@@ -4,7 +4,7 @@ import pytest
 from rest_framework.test import APIClient
 
 from common.server import concurrency
-from tests.support.factories import emails
+from tests.support.users.factories import emails
 
 
 @pytest.mark.usefixtures("users")

@@ -8,9 +8,9 @@ from hypothesis import HealthCheck, assume, given, settings
 from hypothesis import strategies as st
 
 from common.domain.timezones import format_rfc3339
-from tests.support.factories import ALWAYS
-from tests.support.queries import list_common_intervals
-from tests.support.reference_model import DAY, dst_transitions, minute
+from tests.support.scheduling.queries import list_common_intervals
+from tests.support.scheduling.reference_model import DAY, dst_transitions, minute
+from tests.support.users.factories import ALWAYS
 
 EVENING = datetime.fromisoformat("2030-01-07T21:22:00+01:00")
 

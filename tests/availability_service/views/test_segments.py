@@ -5,12 +5,12 @@ from typing import Any
 import pytest
 from rest_framework.test import APIClient
 
-from tests.support.factories import StoreUser
-from tests.support.pages import BROWSER
-from tests.support.problems import get_field_errors
-from tests.support.queries import WEEK
-from tests.support.reference_model import minute
-from tests.support.servers import Service
+from tests.support.api.problems import get_field_errors
+from tests.support.pages.parsing import BROWSER
+from tests.support.scheduling.queries import WEEK
+from tests.support.scheduling.reference_model import minute
+from tests.support.system.servers import Service
+from tests.support.users.factories import StoreUser
 
 PATH = "/availability/segments"
 SEVEN = minute("2026-11-23T07:00Z")

@@ -8,7 +8,7 @@ from rest_framework.test import APIClient
 
 from common.api.emails import MAX_EMAILS, parse_email
 from common.api.limits import MAX_ECHOED_BYTES
-from tests.support.pages import BROWSER
+from tests.support.pages.parsing import BROWSER
 
 
 def submit(client: APIClient, fields: dict[str, Any], body_format: str = "multipart") -> Any:

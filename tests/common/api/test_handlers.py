@@ -11,9 +11,9 @@ from rest_framework.test import APIClient
 from common.api.emails import MAX_EMAILS
 from common.api.limits import MAX_ERRORS
 from common.exceptions import flatten_errors
-from tests.support.pages import BROWSER
-from tests.support.problems import REQUIRED_MEMBERS
-from tests.support.servers import TIMEOUT_SECONDS, Service
+from tests.support.api.problems import REQUIRED_MEMBERS
+from tests.support.pages.parsing import BROWSER
+from tests.support.system.servers import TIMEOUT_SECONDS, Service
 
 
 def test_unknown_path_returns_404(client: APIClient) -> None:

@@ -9,7 +9,7 @@ from rest_framework.test import APIClient
 from common.api.emails import MAX_EMAILS, normalize_email
 from common.api.limits import MAX_BODY_BYTES
 from common.api.parsers import MAX_DEPTH
-from tests.support.problems import assert_problem, get_field_errors
+from tests.support.api.problems import assert_problem, get_field_errors
 
 
 def test_body_and_query_are_parsed_alike(client: APIClient) -> None:

@@ -9,8 +9,8 @@ from hypothesis import strategies as st
 
 from common.domain import week
 from common.domain.week import DayInterval
-from tests.support.properties import min_examples
-from tests.support.reference_model import ALWAYS, weeks
+from tests.support.scheduling.properties import min_examples
+from tests.support.scheduling.reference_model import ALWAYS, weeks
 
 EMPTY_DAY = [0] * 24
 OFFICE_MONDAY = [0] * 9 + [1] * 3 + [0] * 12

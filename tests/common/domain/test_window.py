@@ -23,8 +23,16 @@ from common.domain.timezones import (
     to_local,
 )
 from common.domain.window import Window, WindowError, WindowRequest, parse_date_or_datetime, resolve
-from tests.support.properties import min_examples
-from tests.support.reference_model import DAY, ZONES, dst_transitions, local_time, minute, quarters, supported_minutes
+from tests.support.scheduling.properties import min_examples
+from tests.support.scheduling.reference_model import (
+    DAY,
+    ZONES,
+    dst_transitions,
+    local_time,
+    minute,
+    quarters,
+    supported_minutes,
+)
 
 NOW = datetime(2026, 11, 23, 8, 20, tzinfo=UTC)
 MESSAGES = re.compile(

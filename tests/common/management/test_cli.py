@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.support.commands import run
+from tests.support.system.commands import run
 
 pytestmark = [
     pytest.mark.long,

@@ -14,10 +14,10 @@ from common.domain.timezones import get_timezone
 from common.domain.window import Window
 from suggestion_service.domain.selection import find_candidates, find_longest_duration, select_meetings
 from suggestion_service.models import PREFERENCES, Criteria, Preference
-from tests.support import reference_model
-from tests.support.meetings import WIDE_WINDOW, Situation, attendance_by_minute, list_candidates, situations
-from tests.support.properties import min_examples
-from tests.support.reference_model import dst_transitions, local_time, minute
+from tests.support.scheduling import reference_model
+from tests.support.scheduling.properties import min_examples
+from tests.support.scheduling.reference_model import dst_transitions, local_time, minute
+from tests.support.scheduling.selection import WIDE_WINDOW, Situation, attendance_by_minute, list_candidates, situations
 
 ANN, BOB, CYD = 0b100, 0b010, 0b001
 ALL = ANN | BOB | CYD

@@ -6,9 +6,9 @@ from typing import Any
 
 import pytest
 
-from tests.support.commands import call, run, run_on_terminal
-from tests.support.factories import StoreUser, email
-from tests.support.servers import Service
+from tests.support.system.commands import call, run, run_on_terminal
+from tests.support.system.servers import Service
+from tests.support.users.factories import StoreUser, email
 
 ANN, BOB = map(email, ("ann", "bob"))
 WINDOW = ["--start", "2037-11-23", "--end", "2037-11-24"]

@@ -7,10 +7,10 @@ from hypothesis import assume, given
 
 from suggestion_service.domain.selection import best_partial_matches
 from suggestion_service.models import Criteria
-from tests.support.commands import call
-from tests.support.factories import StoreUser, email
-from tests.support.meetings import Situation, list_candidates, situations
-from tests.support.queries import FUTURE_WEEK, SendQuery, summarize_alternatives
+from tests.support.scheduling.queries import FUTURE_WEEK, SendQuery, summarize_alternatives
+from tests.support.scheduling.selection import Situation, list_candidates, situations
+from tests.support.system.commands import call
+from tests.support.users.factories import StoreUser, email
 
 
 @pytest.fixture

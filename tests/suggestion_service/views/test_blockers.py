@@ -2,9 +2,9 @@
 
 import pytest
 
-from tests.support.factories import StoreUser
-from tests.support.queries import FUTURE_DAY, FUTURE_MONDAY, SendQuery, put_resource
-from tests.support.servers import Service
+from tests.support.scheduling.queries import FUTURE_DAY, FUTURE_MONDAY, SendQuery, put_resource
+from tests.support.system.servers import Service
+from tests.support.users.factories import StoreUser
 
 
 @pytest.fixture

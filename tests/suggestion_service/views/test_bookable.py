@@ -13,9 +13,9 @@ from hypothesis import strategies as st
 
 from common.domain.timezones import EPOCH, MINUTE, format_rfc3339, from_local, get_timezone
 from common.domain.week import DAYS
-from tests.support.contract import CheckedClient
-from tests.support.factories import ALWAYS, create_user, email
-from tests.support.servers import Service
+from tests.support.api.contract import CheckedClient
+from tests.support.system.servers import Service
+from tests.support.users.factories import ALWAYS, create_user, email
 
 pytestmark = pytest.mark.long
 

@@ -3,8 +3,8 @@
 import pytest
 import requests
 
-from tests.support.factories import ALWAYS, email
-from tests.support.queries import put_resource, summarize_alternatives
+from tests.support.scheduling.queries import put_resource, summarize_alternatives
+from tests.support.users.factories import ALWAYS, email
 
 CLIENT, THERAPIST = email("client"), email("therapist")
 SESSION = {"start": "2030-01-14T09:00", "end": "2030-01-14T10:00", "timezone": "UTC"}

@@ -5,9 +5,9 @@ from datetime import UTC, datetime, timedelta
 import pytest
 from icalendar import Calendar
 
-from tests.support.commands import call
-from tests.support.factories import ALWAYS
-from tests.support.queries import get_local_noon
+from tests.support.scheduling.queries import get_local_noon
+from tests.support.system.commands import call
+from tests.support.users.factories import ALWAYS
 
 
 @pytest.fixture

@@ -16,9 +16,9 @@ from common.domain.timezones import get_timezone
 from common.domain.window import Window
 from suggestion_service.domain.selection import find_candidates
 from suggestion_service.models import Criteria
-from tests.support.commands import call
-from tests.support.factories import StoreUser, email
-from tests.support.servers import Service
+from tests.support.system.commands import call
+from tests.support.system.servers import Service
+from tests.support.users.factories import StoreUser, email
 
 MONDAY = {"start": "2037-11-23", "end": "2037-11-24", "timezone": "UTC"}
 

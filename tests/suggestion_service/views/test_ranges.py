@@ -10,9 +10,9 @@ from common.domain.group import Segment
 from common.domain.timezones import get_timezone
 from suggestion_service.domain.selection import merge_meetings, select_ranges
 from suggestion_service.models import Criteria
-from tests.support.factories import ALWAYS, StoreUser
-from tests.support.meetings import Situation, attendance_by_minute, list_candidates, situations
-from tests.support.queries import SendQuery
+from tests.support.scheduling.queries import SendQuery
+from tests.support.scheduling.selection import Situation, attendance_by_minute, list_candidates, situations
+from tests.support.users.factories import ALWAYS, StoreUser
 
 WEEK = {"start": "2037-11-23", "end": "2037-11-30", "stretches": "true"}
 UTC = get_timezone("UTC")

@@ -9,10 +9,10 @@ import requests
 from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 
-from tests.support.factories import ALWAYS, email
-from tests.support.properties import min_examples
-from tests.support.queries import put_resource, summarize_alternatives
-from tests.support.servers import Service
+from tests.support.scheduling.properties import min_examples
+from tests.support.scheduling.queries import put_resource, summarize_alternatives
+from tests.support.system.servers import Service
+from tests.support.users.factories import ALWAYS, email
 
 NOW = datetime(2030, 1, 7, 18, 2, tzinfo=UTC)
 TODAY = {"start": "2030-01-07", "end": "2030-01-08"}

@@ -20,11 +20,11 @@ from common.domain.window import Window
 from common.scheduling.models import CommonTime, ResolvedQuery
 from suggestion_service.domain.series import find_series
 from suggestion_service.models import Criteria
-from tests.support import reference_model
-from tests.support.commands import call
-from tests.support.factories import ALWAYS
-from tests.support.reference_model import DAY, Attendee, dst_transitions, local_time
-from tests.support.series_readers import read_with_dateutil, read_with_ical_js, read_with_sabre
+from tests.support.calendars.series_readers import read_with_dateutil, read_with_ical_js, read_with_sabre
+from tests.support.scheduling import reference_model
+from tests.support.scheduling.reference_model import DAY, Attendee, dst_transitions, local_time
+from tests.support.system.commands import call
+from tests.support.users.factories import ALWAYS
 
 REPEATS = ["weekly", "fortnightly", "monthly"]
 MORNING, EVENING = 9 * 60, 19 * 60

@@ -3,9 +3,9 @@
 import pytest
 
 from common.domain.week import DAYS
-from tests.support.commands import call
-from tests.support.factories import ALWAYS
-from tests.support.queries import put_resource
+from tests.support.scheduling.queries import put_resource
+from tests.support.system.commands import call
+from tests.support.users.factories import ALWAYS
 
 SPRING = {"repeat": "weekly", "timezone": "Europe/Berlin", "start": "2030-02-18", "end": "2030-04-15"}
 WORKDAYS = DAYS[:5]

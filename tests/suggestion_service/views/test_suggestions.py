@@ -9,9 +9,9 @@ import pytest
 from rest_framework.test import APIClient
 from time_machine import TimeMachineFixture
 
-from tests.support.factories import ALWAYS, StoreUser
-from tests.support.queries import FUTURE_DAY, FUTURE_WEEK, SendQuery
-from tests.support.servers import Service
+from tests.support.scheduling.queries import FUTURE_DAY, FUTURE_WEEK, SendQuery
+from tests.support.system.servers import Service
+from tests.support.users.factories import ALWAYS, StoreUser
 
 
 @pytest.fixture

@@ -3,9 +3,9 @@
 import pytest
 from rest_framework.test import APIClient
 
-from tests.support.factories import StoreUser, email
-from tests.support.problems import get_field_errors
-from tests.support.queries import SendQuery
+from tests.support.api.problems import get_field_errors
+from tests.support.scheduling.queries import SendQuery
+from tests.support.users.factories import StoreUser, email
 
 PATH = "/suggestions"
 

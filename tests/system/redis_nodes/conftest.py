@@ -4,12 +4,12 @@ from collections.abc import Callable, Iterator
 
 import pytest
 
-from tests.support import factories
-from tests.support.redis_nodes.cluster import Cluster
-from tests.support.redis_nodes.failover import FailureResult
-from tests.support.redis_nodes.nodes import Nodes
-from tests.support.redis_nodes.sentinels import RedisWithSentinels
-from tests.support.servers import RELAXED_TIMEOUTS, Service
+from tests.support.store.redis_nodes.cluster import Cluster
+from tests.support.store.redis_nodes.failover import FailureResult
+from tests.support.store.redis_nodes.nodes import Nodes
+from tests.support.store.redis_nodes.sentinels import RedisWithSentinels
+from tests.support.system.servers import RELAXED_TIMEOUTS, Service
+from tests.support.users import factories
 
 # One replica more than a write waits for, so that writes go on after the loss of a master.
 ENGINES: dict[str, Callable[[], Nodes]] = {"cluster": lambda: Cluster(replicas=2), "sentinel": RedisWithSentinels}

@@ -5,13 +5,13 @@ from functools import partial
 import pytest
 import requests
 
-from tests.support import factories
-from tests.support.problems import assert_problem
-from tests.support.redis_nodes.cluster import Cluster
-from tests.support.redis_nodes.failover import FAILING_BUCKET, get_hash_tag
-from tests.support.redis_nodes.nodes import Nodes
-from tests.support.servers import Service, eventually
-from tests.support.worker import WEEKLY_MEETING_ICS, Worker
+from tests.support.api.problems import assert_problem
+from tests.support.store.redis_nodes.cluster import Cluster
+from tests.support.store.redis_nodes.failover import FAILING_BUCKET, get_hash_tag
+from tests.support.store.redis_nodes.nodes import Nodes
+from tests.support.system.servers import Service, eventually
+from tests.support.system.worker import WEEKLY_MEETING_ICS, Worker
+from tests.support.users import factories
 
 pytestmark = pytest.mark.nodes
 

@@ -6,14 +6,14 @@ from urllib.parse import quote
 import pytest
 import requests
 
-from tests.support import factories
-from tests.support.core_flow import assert_group_gets_its_meeting, create_group, is_healthy
-from tests.support.redis_nodes.cluster import Cluster
-from tests.support.redis_nodes.node import PASSWORD, USER
-from tests.support.redis_nodes.nodes import Nodes
-from tests.support.redis_nodes.sentinels import SENTINEL_PASSWORD, RedisWithSentinels
-from tests.support.servers import HOST, Service, System, eventually
-from tests.support.worker import WEEKLY_MEETING_ICS
+from tests.support.store.redis_nodes.cluster import Cluster
+from tests.support.store.redis_nodes.node import PASSWORD, USER
+from tests.support.store.redis_nodes.nodes import Nodes
+from tests.support.store.redis_nodes.sentinels import SENTINEL_PASSWORD, RedisWithSentinels
+from tests.support.system.core_flow import assert_group_gets_its_meeting, create_group, is_healthy
+from tests.support.system.servers import HOST, Service, System, eventually
+from tests.support.system.worker import WEEKLY_MEETING_ICS
+from tests.support.users import factories
 
 pytestmark = pytest.mark.nodes
 

@@ -2,10 +2,10 @@
 
 import pytest
 
-from tests.support import factories
-from tests.support.commands import run
-from tests.support.redis_nodes.nodes import Nodes
-from tests.support.servers import Service
+from tests.support.store.redis_nodes.nodes import Nodes
+from tests.support.system.commands import run
+from tests.support.system.servers import Service
+from tests.support.users import factories
 from user_service.store import keys
 
 pytestmark = pytest.mark.nodes

@@ -3,9 +3,9 @@
 import pytest
 import requests
 
-from tests.support import factories
-from tests.support.redis_nodes.nodes import Nodes
-from tests.support.servers import Service
+from tests.support.store.redis_nodes.nodes import Nodes
+from tests.support.system.servers import Service
+from tests.support.users import factories
 
 pytestmark = pytest.mark.nodes
 

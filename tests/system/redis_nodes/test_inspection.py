@@ -6,10 +6,10 @@ from typing import Any
 import pytest
 import requests
 
-from tests.support import factories
-from tests.support.commands import run
-from tests.support.redis_nodes.cluster import Cluster
-from tests.support.servers import Service
+from tests.support.store.redis_nodes.cluster import Cluster
+from tests.support.system.commands import run
+from tests.support.system.servers import Service
+from tests.support.users import factories
 
 pytestmark = pytest.mark.nodes
 

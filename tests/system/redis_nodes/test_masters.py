@@ -6,14 +6,14 @@ from contextlib import AbstractContextManager, ExitStack
 
 import pytest
 
-from tests.support import factories
-from tests.support.redis_nodes.cluster import Cluster
-from tests.support.redis_nodes.failover import FAILING_BUCKET, FailureResult, choose_master, get_hash_tag
-from tests.support.redis_nodes.load import Load, Request
-from tests.support.redis_nodes.node import DataNode
-from tests.support.redis_nodes.nodes import Nodes
-from tests.support.redis_nodes.sentinels import RedisWithSentinels
-from tests.support.servers import Service, eventually
+from tests.support.store.redis_nodes.cluster import Cluster
+from tests.support.store.redis_nodes.failover import FAILING_BUCKET, FailureResult, choose_master, get_hash_tag
+from tests.support.store.redis_nodes.load import Load, Request
+from tests.support.store.redis_nodes.node import DataNode
+from tests.support.store.redis_nodes.nodes import Nodes
+from tests.support.store.redis_nodes.sentinels import RedisWithSentinels
+from tests.support.system.servers import Service, eventually
+from tests.support.users import factories
 from user_service.upgrades.layout import UPGRADE_INTERVAL_SECONDS
 
 pytestmark = pytest.mark.nodes

@@ -6,12 +6,12 @@ from collections.abc import Callable
 import pytest
 import requests
 
-from tests.support import factories
-from tests.support.commands import run
-from tests.support.redis_nodes.cluster import Cluster
-from tests.support.redis_nodes.nodes import Nodes
-from tests.support.redis_nodes.sentinels import RedisWithSentinels
-from tests.support.servers import Service
+from tests.support.store.redis_nodes.cluster import Cluster
+from tests.support.store.redis_nodes.nodes import Nodes
+from tests.support.store.redis_nodes.sentinels import RedisWithSentinels
+from tests.support.system.commands import run
+from tests.support.system.servers import Service
+from tests.support.users import factories
 
 pytestmark = pytest.mark.nodes
 

@@ -5,12 +5,12 @@ import time
 import pytest
 import requests
 
-from tests.support.problems import assert_problem
-from tests.support.redis_nodes.cluster import Cluster
-from tests.support.redis_nodes.failover import FAILING_BUCKET, FailureResult, choose_master, get_hash_tag
-from tests.support.redis_nodes.load import Load
-from tests.support.redis_nodes.nodes import Nodes
-from tests.support.servers import Service, eventually
+from tests.support.api.problems import assert_problem
+from tests.support.store.redis_nodes.cluster import Cluster
+from tests.support.store.redis_nodes.failover import FAILING_BUCKET, FailureResult, choose_master, get_hash_tag
+from tests.support.store.redis_nodes.load import Load
+from tests.support.store.redis_nodes.nodes import Nodes
+from tests.support.system.servers import Service, eventually
 
 pytestmark = pytest.mark.nodes
 

@@ -2,11 +2,11 @@
 
 import pytest
 
-from tests.support import factories
-from tests.support.redis_nodes.cluster import Cluster
-from tests.support.redis_nodes.failover import FAILING_BUCKET, get_hash_tag
-from tests.support.redis_nodes.load import Load, Request
-from tests.support.servers import Service, eventually
+from tests.support.store.redis_nodes.cluster import Cluster
+from tests.support.store.redis_nodes.failover import FAILING_BUCKET, get_hash_tag
+from tests.support.store.redis_nodes.load import Load, Request
+from tests.support.system.servers import Service, eventually
+from tests.support.users import factories
 
 pytestmark = pytest.mark.nodes
 

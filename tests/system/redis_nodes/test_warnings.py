@@ -3,9 +3,9 @@
 import pytest
 import requests
 
-from tests.support.metrics import sample
-from tests.support.redis_nodes.cluster import Cluster
-from tests.support.servers import Service
+from tests.support.api.metrics import sample
+from tests.support.store.redis_nodes.cluster import Cluster
+from tests.support.system.servers import Service
 
 pytestmark = pytest.mark.nodes
 

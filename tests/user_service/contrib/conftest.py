@@ -12,8 +12,8 @@ from cryptography.fernet import Fernet
 from django.test import Client
 from rest_framework.test import APIClient
 
-from tests.support.events import ALWAYS, ANN, BEN, LUNCH, RED, TUESDAY_NOON, CreatedEvent
-from tests.support.mail_server import MailServer
+from tests.support.mail.mail_server import MailServer
+from tests.support.meetings.events import ALWAYS, ANN, BEN, LUNCH, RED, TUESDAY_NOON, CreatedEvent
 
 ApiRequest = Callable[..., Any]
 

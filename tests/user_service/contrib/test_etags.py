@@ -4,7 +4,7 @@ from html import escape
 
 import pytest
 
-from tests.support.events import ANN, hour
+from tests.support.meetings.events import ANN, hour
 
 JSON, HTML, ICS = "application/json", "text/html", "text/calendar"
 USER = f"/users/{ANN}"

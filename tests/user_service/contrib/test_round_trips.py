@@ -12,11 +12,11 @@ from cryptography.fernet import Fernet
 from django.test import Client
 from django.urls import URLPattern, URLResolver, get_resolver, resolve
 
-from tests.support import calendar_api
-from tests.support.contract import check_request_body, omit_read_only_fields
-from tests.support.events import ALWAYS, ANN, BEN, CHOIR, LUNCH, SERIES, TUESDAY_NOON, hour
-from tests.support.pages import read_form
-from tests.support.stub_server import StubServer, respond_with
+from tests.support.api.contract import check_request_body, omit_read_only_fields
+from tests.support.api.stub_server import StubServer, respond_with
+from tests.support.calendars import calendar_api
+from tests.support.meetings.events import ALWAYS, ANN, BEN, CHOIR, LUNCH, SERIES, TUESDAY_NOON, hour
+from tests.support.pages.parsing import read_form
 from user_service.contrib.events.services.events import renew_organizer_key
 
 USER = f"/users/{ANN}"

@@ -6,7 +6,7 @@ import pytest
 from django.test import RequestFactory
 
 from common.web.links import get_page_url
-from tests.support.service_settings import evaluate_settings
+from tests.support.config.service_settings import evaluate_settings
 from user_service.contrib.calendars.connect.providers import get_oauth_app
 
 

@@ -7,7 +7,7 @@ import pytest
 import time_machine
 from rest_framework.test import APIClient
 
-from tests.support.vavailability import AVAILABILITY_PATH, ICS, available_calendar
+from tests.support.users.vavailability import AVAILABILITY_PATH, ICS, available_calendar
 
 pytestmark = pytest.mark.usefixtures("ann")
 

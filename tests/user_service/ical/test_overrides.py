@@ -12,10 +12,10 @@ from rest_framework.exceptions import ParseError, ValidationError
 from rest_framework.test import APIClient
 
 from common.domain import timezones, week
-from tests.support import ical_parsers
-from tests.support.problems import assert_problem
-from tests.support.reference_model import ALWAYS, weeks
-from tests.support.vavailability import (
+from tests.support.api.problems import assert_problem
+from tests.support.calendars import ical_parsers
+from tests.support.scheduling.reference_model import ALWAYS, weeks
+from tests.support.users.vavailability import (
     AVAILABILITY_PATH,
     ICS,
     available_calendar,

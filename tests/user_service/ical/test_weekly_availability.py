@@ -13,10 +13,10 @@ from rest_framework.test import APIClient
 
 from common.domain import timezones, week
 from common.domain.intervals import get_utc_offsets
-from tests.support import ical_parsers
-from tests.support.problems import CONTENT_TYPE
-from tests.support.reference_model import ALWAYS, DAY, minute, weeks
-from tests.support.vavailability import (
+from tests.support.api.problems import CONTENT_TYPE
+from tests.support.calendars import ical_parsers
+from tests.support.scheduling.reference_model import ALWAYS, DAY, minute, weeks
+from tests.support.users.vavailability import (
     AVAILABILITY_PATH,
     ICS,
     available_calendar,

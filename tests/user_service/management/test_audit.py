@@ -4,7 +4,7 @@ import json
 
 import pytest
 
-from tests.support.commands import call, get_audit_lines, run
+from tests.support.system.commands import call, get_audit_lines, run
 from user_service.store import users
 
 BOB = "bob@example.org"

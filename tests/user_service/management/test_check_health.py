@@ -4,8 +4,8 @@ import json
 
 import pytest
 
-from tests.support.commands import call, run
-from tests.support.servers import HOST, free_port
+from tests.support.system.commands import call, run
+from tests.support.system.servers import HOST, free_port
 
 
 def test_healthy_service_exits_with_0() -> None:

@@ -4,7 +4,7 @@ from typing import Any
 
 from rest_framework.test import APIClient
 
-from tests.support.commands import call
+from tests.support.system.commands import call
 
 
 def test_new_user_is_stored_with_a_token(client: APIClient) -> None:

@@ -6,7 +6,7 @@ from typing import Any
 import pytest
 from rest_framework.test import APIClient
 
-from tests.support.commands import call, get_audit_lines, run
+from tests.support.system.commands import call, get_audit_lines, run
 from user_service.store import users
 
 BOB = "bob@example.org"

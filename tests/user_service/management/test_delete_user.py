@@ -5,7 +5,7 @@ import json
 import pytest
 from rest_framework.test import APIClient
 
-from tests.support.commands import call, run, run_on_terminal
+from tests.support.system.commands import call, run, run_on_terminal
 
 ANN, BOB, NOBODY = "ann@example.org", "bob@example.org", "nobody@example.org"
 pytestmark = pytest.mark.usefixtures("ann")

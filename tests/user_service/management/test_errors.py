@@ -2,7 +2,7 @@
 
 import json
 
-from tests.support.commands import call
+from tests.support.system.commands import call
 
 
 def test_error_of_many_items_is_printed_once() -> None:

@@ -9,8 +9,8 @@ import pytest
 from django.core.management import get_commands
 
 from common.management.cli import ServiceUtility
-from tests.support.commands import command, run
-from tests.support.servers import ROOT, TIMEOUT_SECONDS
+from tests.support.system.commands import command, run
+from tests.support.system.servers import ROOT, TIMEOUT_SECONDS
 
 
 @pytest.mark.long

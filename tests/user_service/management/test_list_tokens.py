@@ -4,7 +4,7 @@ import json
 
 import pytest
 
-from tests.support.commands import call
+from tests.support.system.commands import call
 from user_service.access.models import Caller
 from user_service.access.services.tokens import start_session
 from user_service.store import users

@@ -6,8 +6,8 @@ from typing import Any
 import pytest
 from rest_framework.test import APIClient
 
-from tests.support.commands import call, run, run_on_terminal
-from tests.support.servers import HOST, free_port
+from tests.support.system.commands import call, run, run_on_terminal
+from tests.support.system.servers import HOST, free_port
 from user_service.store import users
 
 

@@ -13,11 +13,11 @@ import requests
 from rest_framework.test import APIClient
 
 from tests.compat import stores
-from tests.support.commands import call, command, run
-from tests.support.problems import assert_problem
-from tests.support.redis_data import stored_emails
-from tests.support.servers import ROOT, Service, eventually
-from tests.support.user_data import user_path
+from tests.support.api.problems import assert_problem
+from tests.support.store.redis_data import stored_emails
+from tests.support.system.commands import call, command, run
+from tests.support.system.servers import ROOT, Service, eventually
+from tests.support.users.user_data import user_path
 from user_service.store import keys
 from user_service.upgrades.layout import schedule_upgrade
 

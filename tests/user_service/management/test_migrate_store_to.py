@@ -14,13 +14,13 @@ import requests
 from rest_framework.test import APIClient
 
 from tests.compat import stores
-from tests.support.commands import call, command, run
-from tests.support.load_clients import Clients, post_user
-from tests.support.problems import assert_problem
-from tests.support.redis_data import stored_emails
-from tests.support.servers import ROOT, Redis, Service, eventually
-from tests.support.user_data import UNUSUAL_EMAILS, user_path
-from tests.support.user_records import dump_transferred_data
+from tests.support.api.problems import assert_problem
+from tests.support.store.redis_data import stored_emails
+from tests.support.store.user_records import dump_transferred_data
+from tests.support.system.commands import call, command, run
+from tests.support.system.load_clients import Clients, post_user
+from tests.support.system.servers import ROOT, Redis, Service, eventually
+from tests.support.users.user_data import UNUSUAL_EMAILS, user_path
 from user_service.store import keys, tokens, transfer
 
 # CYD has calendars, and DEE a token.

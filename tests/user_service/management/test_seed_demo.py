@@ -8,7 +8,7 @@ import pytest
 import time_machine
 from rest_framework.test import APIClient
 
-from tests.support.commands import call, run
+from tests.support.system.commands import call, run
 
 FIVE = ["ann@example.org", "bob@example.org", "cyd@example.org", "dee@example.org", "eva@example.org"]
 

@@ -4,7 +4,7 @@ import json
 
 import pytest
 
-from tests.support.commands import call, get_audit_lines
+from tests.support.system.commands import call, get_audit_lines
 from user_service.store import users
 
 ANN = "ann@example.org"

@@ -8,8 +8,8 @@ import pytest
 from rest_framework.test import APIClient
 
 from common.domain.window import FIRST_YEAR, LAST_YEAR
-from tests.support.commands import call, run_on_terminal
-from tests.support.user_requests import HOUR_HEADINGS
+from tests.support.system.commands import call, run_on_terminal
+from tests.support.users.user_requests import HOUR_HEADINGS
 from user_service.store import users
 
 MONDAY = "Monday    " + " ." * 9 + "##" * 3 + " ." * 12

@@ -6,8 +6,8 @@ import sys
 
 import pytest
 
-from tests.support.commands import run
-from tests.support.servers import ROOT, TIMEOUT_SECONDS
+from tests.support.system.commands import run
+from tests.support.system.servers import ROOT, TIMEOUT_SECONDS
 
 pytestmark = pytest.mark.long
 

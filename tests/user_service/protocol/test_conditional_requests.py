@@ -7,9 +7,9 @@ from typing import Any
 import pytest
 from rest_framework.test import APIClient
 
-from tests.support.problems import assert_problem
-from tests.support.threads import call_concurrently
-from tests.support.user_data import NEVER, grid, interval
+from tests.support.api.problems import assert_problem
+from tests.support.api.threads import call_concurrently
+from tests.support.users.user_data import NEVER, grid, interval
 
 ANN = "/users/ann@example.org"
 WEEK = f"{ANN}/availability"

@@ -8,8 +8,8 @@ from urllib.parse import urlsplit
 import pytest
 import requests
 
-from tests.support.problems import assert_problem
-from tests.support.servers import HOST, Service
+from tests.support.api.problems import assert_problem
+from tests.support.system.servers import HOST, Service
 
 ANN, WEEK = "/users/ann@example.org", "/week/ann@example.org"
 NAMES = [

@@ -3,7 +3,7 @@
 from rest_framework.test import APIClient
 
 from common.config.optional_apps import is_enabled
-from tests.support import openapi
+from tests.support.api import openapi
 
 
 def test_document_equals_the_golden_file() -> None:

@@ -9,8 +9,8 @@ from typing import Any
 
 import pytest
 
-from tests.support.problems import REQUIRED_MEMBERS
-from tests.support.raw_http import (
+from tests.support.api.problems import REQUIRED_MEMBERS
+from tests.support.api.raw_http import (
     BODY_SECONDS,
     END,
     MAX_BODY_BYTES,
@@ -19,7 +19,7 @@ from tests.support.raw_http import (
     read_until_closed,
     send_raw,
 )
-from tests.support.servers import Service
+from tests.support.system.servers import Service
 
 BODY_TIMEOUT_MESSAGE = "The body did not arrive within 0.5 s."
 GET_LIVENESS = b"GET /health/live HTTP/1.1\r\nHost: localhost\r\n"

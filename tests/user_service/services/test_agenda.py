@@ -12,7 +12,7 @@ from hypothesis import strategies as st
 
 from common.domain.intervals import pack, subtract
 from common.domain.timezones import from_local
-from tests.support.reference_model import (
+from tests.support.scheduling.reference_model import (
     DAY,
     Attendee,
     busy,

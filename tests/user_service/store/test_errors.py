@@ -7,7 +7,7 @@ import requests
 from redis import ResponseError
 
 from common.web.views import format_exception
-from tests.support.servers import Redis, Service
+from tests.support.system.servers import Redis, Service
 from user_service.store.errors import translate_error
 
 

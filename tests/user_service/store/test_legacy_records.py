@@ -10,15 +10,15 @@ import django_redis
 import pytest
 from rest_framework.test import APIClient
 
-from tests.support.problems import assert_problem
-from tests.support.user_data import NEVER, grid, user_path
-from tests.support.user_records import (
+from tests.support.api.problems import assert_problem
+from tests.support.store.user_records import (
     LEGACY_RECORDS,
     LEGACY_USERS,
     get_stored_record,
     pick_legacy_fields,
     store_legacy_user,
 )
+from tests.support.users.user_data import NEVER, grid, user_path
 from user_service.store import keys
 
 each_user = pytest.mark.parametrize("email", [user["email"] for user in LEGACY_USERS], ids=range(len(LEGACY_USERS)))

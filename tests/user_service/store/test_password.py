@@ -8,9 +8,9 @@ import pytest
 from django_redis.cache import RedisCache
 
 from compose.launcher.checks import check_redis
-from tests.support.containers import FILE
-from tests.support.servers import HOST, Redis
-from tests.support.service_settings import evaluate_settings
+from tests.support.config.service_settings import evaluate_settings
+from tests.support.system.containers import FILE
+from tests.support.system.servers import HOST, Redis
 
 (COMPOSE_URL,) = re.findall(r"\$\{REDIS_URL:-(.+)\}", FILE.read_text())
 

@@ -6,9 +6,9 @@ from pathlib import Path
 import pytest
 
 from tests.compat import stores
-from tests.support.commands import run
-from tests.support.servers import Redis
-from tests.support.user_records import dump_transferred_data
+from tests.support.store.user_records import dump_transferred_data
+from tests.support.system.commands import run
+from tests.support.system.servers import Redis
 from user_service.store import keys
 
 pytestmark = pytest.mark.long

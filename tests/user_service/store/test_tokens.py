@@ -6,8 +6,8 @@ import django_redis
 import pytest
 
 from common.exceptions import ServiceUnavailable
-from tests.support.redis_data import unwritable
-from tests.support.user_requests import CreateUser
+from tests.support.store.redis_data import unwritable
+from tests.support.users.user_requests import CreateUser
 from user_service.access.models import Token
 from user_service.store import tokens, users
 

@@ -6,8 +6,8 @@ from typing import Any
 import pytest
 from rest_framework.test import APIClient
 
-from tests.support.commands import call
-from tests.support.user_records import ANN, ANN_PATH, FUTURE_FIELDS, get_future_fields, store_future_fields
+from tests.support.store.user_records import ANN, ANN_PATH, FUTURE_FIELDS, get_future_fields, store_future_fields
+from tests.support.system.commands import call
 from user_service.access.authentication import authenticate_token
 from user_service.access.crypto import hash_secret
 from user_service.access.services.tokens import issue_token

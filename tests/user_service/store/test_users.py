@@ -17,11 +17,11 @@ from rest_framework.test import APIClient
 from common.config.redis_url import parse_redis_url
 from common.exceptions import ServiceUnavailable
 from compose.launcher import conda_forge
-from tests.support.commands import run
-from tests.support.servers import HOST, Redis, Service, free_port
-from tests.support.threads import call_concurrently
-from tests.support.user_data import grid
-from tests.support.user_requests import CreateUser
+from tests.support.api.threads import call_concurrently
+from tests.support.system.commands import run
+from tests.support.system.servers import HOST, Redis, Service, free_port
+from tests.support.users.user_data import grid
+from tests.support.users.user_requests import CreateUser
 from user_service.store import connection
 from user_service.store.config import build_cache_config
 

@@ -15,8 +15,8 @@ from rest_framework.test import APIClient
 
 from common.api.limits import MAX_ECHOED_BYTES
 from common.domain import week
-from tests.support.pages import BROWSER
-from tests.support.problems import assert_problem
+from tests.support.api.problems import assert_problem
+from tests.support.pages.parsing import BROWSER
 from user_service.serializers.availability import WeekIntervalsField
 from user_service.serializers.forms import WEEK_TEXT
 

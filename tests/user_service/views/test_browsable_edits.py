@@ -5,8 +5,8 @@ import re
 
 import pytest
 
-from tests.support.pages import BROWSER
-from tests.support.problems import get_field_errors
+from tests.support.api.problems import get_field_errors
+from tests.support.pages.parsing import BROWSER
 
 ANN = "/users/ann@example.org"
 WEEK, OVERRIDES = f"{ANN}/availability", f"{ANN}/overrides"

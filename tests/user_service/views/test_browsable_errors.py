@@ -8,8 +8,8 @@ from typing import Any
 import pytest
 from rest_framework.test import APIClient
 
-from tests.support.pages import BROWSER, read_raw_body
-from tests.support.problems import assert_problem, get_field_errors
+from tests.support.api.problems import assert_problem, get_field_errors
+from tests.support.pages.parsing import BROWSER, read_raw_body
 
 ANN = "/users/ann@example.org"
 EVE = {"email": "eve@example.org", "name": "Eve"}

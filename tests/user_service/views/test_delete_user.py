@@ -5,8 +5,8 @@ from typing import Any
 import django_redis
 from rest_framework.test import APIClient
 
-from tests.support.problems import assert_problem
-from tests.support.threads import call_concurrently
+from tests.support.api.problems import assert_problem
+from tests.support.api.threads import call_concurrently
 from user_service.store import keys
 
 ANN = "/users/ann@example.org"

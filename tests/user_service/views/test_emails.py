@@ -7,9 +7,9 @@ import pytest
 import requests
 from rest_framework.test import APIClient
 
-from tests.support.problems import assert_problem
-from tests.support.servers import Service
-from tests.support.user_data import NEVER, UNUSUAL_EMAILS, user_path
+from tests.support.api.problems import assert_problem
+from tests.support.system.servers import Service
+from tests.support.users.user_data import NEVER, UNUSUAL_EMAILS, user_path
 
 
 def test_one_unusual_email_has_the_maximum_length() -> None:

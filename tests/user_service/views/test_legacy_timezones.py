@@ -5,8 +5,8 @@ from typing import Any
 import pytest
 from rest_framework.test import APIClient
 
-from tests.support.commands import call
-from tests.support.user_requests import EST_ERROR, get_timezone_error
+from tests.support.system.commands import call
+from tests.support.users.user_requests import EST_ERROR, get_timezone_error
 from user_service.store import users
 
 ANN = "/users/ann@example.org"

@@ -12,11 +12,11 @@ import pytest
 from rest_framework.test import APIClient
 
 from common.server import concurrency
-from tests.support.commands import call
-from tests.support.problems import get_field_errors
-from tests.support.threads import call_concurrently
-from tests.support.user_data import UNUSUAL_EMAILS
-from tests.support.user_requests import CreateUser
+from tests.support.api.problems import get_field_errors
+from tests.support.api.threads import call_concurrently
+from tests.support.system.commands import call
+from tests.support.users.user_data import UNUSUAL_EMAILS
+from tests.support.users.user_requests import CreateUser
 from user_service.store import keys, users
 
 

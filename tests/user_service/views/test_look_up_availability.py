@@ -6,8 +6,8 @@ from typing import Any
 import pytest
 from rest_framework.test import APIClient
 
-from tests.support.problems import get_field_errors
-from tests.support.user_requests import CreateUser
+from tests.support.api.problems import get_field_errors
+from tests.support.users.user_requests import CreateUser
 
 PATH = "/users/availability"
 

@@ -5,7 +5,7 @@ from typing import Any
 import pytest
 from rest_framework.test import APIClient
 
-from tests.support.problems import assert_problem
+from tests.support.api.problems import assert_problem
 from user_service.access.models import ADMINISTRATOR
 from user_service.services.sharing import is_visible
 from user_service.store import users

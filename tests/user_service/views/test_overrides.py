@@ -7,8 +7,8 @@ from typing import Any
 import pytest
 from rest_framework.test import APIClient
 
-from tests.support.problems import assert_problem, get_field_errors
-from tests.support.user_requests import AWAY, CHRISTMAS_EVE_PATH, MORNING, OVERRIDES_PATH, put_json
+from tests.support.api.problems import assert_problem, get_field_errors
+from tests.support.users.user_requests import AWAY, CHRISTMAS_EVE_PATH, MORNING, OVERRIDES_PATH, put_json
 
 ROW = [int(9 <= hour < 12) for hour in range(24)]
 

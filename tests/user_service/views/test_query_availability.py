@@ -7,9 +7,9 @@ from typing import Any
 import pytest
 from rest_framework.test import APIClient
 
-from tests.support.problems import get_field_errors
-from tests.support.user_data import grid
-from tests.support.user_requests import BATCH_PATH, CreateUser, query_availability
+from tests.support.api.problems import get_field_errors
+from tests.support.users.user_data import grid
+from tests.support.users.user_requests import BATCH_PATH, CreateUser, query_availability
 
 
 def test_weeks_are_hexadecimal_and_grouped_by_time_zone(

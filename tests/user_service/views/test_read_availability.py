@@ -5,8 +5,8 @@ from typing import Any
 
 from rest_framework.test import APIClient
 
-from tests.support.problems import assert_problem
-from tests.support.user_data import grid, interval
+from tests.support.api.problems import assert_problem
+from tests.support.users.user_data import grid, interval
 
 WEEK = "/users/ann@example.org/availability"
 

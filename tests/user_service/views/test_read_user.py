@@ -5,7 +5,7 @@ from typing import Any
 import pytest
 from rest_framework.test import APIClient
 
-from tests.support.problems import assert_problem
+from tests.support.api.problems import assert_problem
 
 
 def test_user_has_an_etag(client: APIClient, ann: dict[str, Any]) -> None:

@@ -11,8 +11,8 @@ from hypothesis import strategies as st
 from rest_framework.test import APIClient
 
 from common.domain.week import DAYS
-from tests.support.problems import assert_problem, get_field_errors
-from tests.support.user_data import NEVER, grid, interval
+from tests.support.api.problems import assert_problem, get_field_errors
+from tests.support.users.user_data import NEVER, grid, interval
 
 ANN = "/users/ann@example.org"
 WEEK = f"{ANN}/availability"

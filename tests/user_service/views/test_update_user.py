@@ -6,7 +6,7 @@ from typing import Any
 import pytest
 from rest_framework.test import APIClient
 
-from tests.support.problems import assert_problem, get_field_errors
+from tests.support.api.problems import assert_problem, get_field_errors
 
 ANN = "/users/ann@example.org"
 

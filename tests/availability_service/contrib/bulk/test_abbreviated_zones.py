@@ -6,9 +6,9 @@ from pathlib import Path
 import pytest
 from rest_framework.test import APIClient
 
-from tests.support.commands import run
-from tests.support.queries import SendQuery
-from tests.support.servers import Service
+from tests.support.scheduling.queries import SendQuery
+from tests.support.system.commands import run
+from tests.support.system.servers import Service
 
 
 @pytest.mark.long

@@ -5,9 +5,9 @@ from datetime import UTC, datetime, timedelta
 import requests
 from rest_framework.test import APIClient
 
-from tests.support.factories import ALWAYS, StoreUser
-from tests.support.queries import MONDAY, WEEK, SendQuery, busy_calendar, put_resource
-from tests.support.servers import Service
+from tests.support.scheduling.queries import MONDAY, WEEK, SendQuery, busy_calendar, put_resource
+from tests.support.system.servers import Service
+from tests.support.users.factories import ALWAYS, StoreUser
 
 
 def test_each_person_without_free_time_has_a_reason(users: Service, store_user: StoreUser, common: SendQuery) -> None:

@@ -5,8 +5,8 @@ import json
 import pytest
 import requests
 
-from tests.support.commands import call
-from tests.support.factories import email
+from tests.support.system.commands import call
+from tests.support.users.factories import email
 
 ANN, BOB = email("ann"), email("bob")
 NOTE = "A calendar of Ann has not been synced yet.\n"

@@ -3,10 +3,10 @@
 import pytest
 from rest_framework.test import APIClient
 
-from tests.support.factories import StoreUser
-from tests.support.queries import busy_calendar, put_resource
-from tests.support.reference_model import minute
-from tests.support.servers import Service
+from tests.support.scheduling.queries import busy_calendar, put_resource
+from tests.support.scheduling.reference_model import minute
+from tests.support.system.servers import Service
+from tests.support.users.factories import StoreUser
 
 
 def at(time: str) -> str:

@@ -6,11 +6,11 @@ import pytest
 import requests
 from rest_framework.test import APIClient
 
-from tests.support.calendar_files import calendar
-from tests.support.factories import email
-from tests.support.problems import assert_problem, get_field_errors
-from tests.support.reference_model import minute
-from tests.support.servers import Service
+from tests.support.api.problems import assert_problem, get_field_errors
+from tests.support.calendars.calendar_files import calendar
+from tests.support.scheduling.reference_model import minute
+from tests.support.system.servers import Service
+from tests.support.users.factories import email
 
 LUNCH = {
     "title": "Team lunch",

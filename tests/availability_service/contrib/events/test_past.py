@@ -6,7 +6,7 @@ import pytest
 import requests
 import time_machine
 
-from tests.support.reference_model import minute
+from tests.support.scheduling.reference_model import minute
 
 MONDAY = {"start": "2030-01-07", "end": "2030-01-08"}
 

@@ -14,9 +14,9 @@ from rest_framework.test import APIClient
 from common.scheduling import wire
 from common.scheduling.serializers.queries import AvailabilityQuerySerializer
 from common.scheduling.serializers.results import QueryResultSerializer
-from tests.support.factories import ALWAYS, StoreUser, email
-from tests.support.pages import BROWSER
-from tests.support.servers import Service
+from tests.support.pages.parsing import BROWSER
+from tests.support.system.servers import Service
+from tests.support.users.factories import ALWAYS, StoreUser, email
 
 PATH = "/availability/common"
 Query = dict[str, Any]

@@ -8,10 +8,10 @@ import pytest
 from django.test import Client
 from rest_framework.test import APIClient
 
-from tests.support.factories import ALWAYS, StoreUser
-from tests.support.pages import BROWSER, read_raw_body
-from tests.support.queries import WEEK
-from tests.support.servers import Service
+from tests.support.pages.parsing import BROWSER, read_raw_body
+from tests.support.scheduling.queries import WEEK
+from tests.support.system.servers import Service
+from tests.support.users.factories import ALWAYS, StoreUser
 
 GetHeatmap = Callable[..., Any]
 MONDAY = {"start": "2026-11-23", "end": "2026-11-24"}

@@ -10,11 +10,11 @@ import requests
 from rest_framework.test import APIClient
 
 from availability_service import clients
-from tests.support.factories import ALWAYS, StoreUser, email
-from tests.support.queries import WEEK
-from tests.support.reference_model import minute
-from tests.support.servers import Service
-from tests.support.stub_server import StubServer, respond_with
+from tests.support.api.stub_server import StubServer, respond_with
+from tests.support.scheduling.queries import WEEK
+from tests.support.scheduling.reference_model import minute
+from tests.support.system.servers import Service
+from tests.support.users.factories import ALWAYS, StoreUser, email
 
 MONDAY, LATER = minute("2026-11-23T14:00Z"), minute("2028-01-05T00:00Z")
 PATH = "/availability/heatmap"

@@ -24,10 +24,10 @@ from common.domain.group import AttendeeIndex, Quorum, Segment
 from common.domain.timezones import get_timezone
 from common.domain.window import Window
 from common.scheduling.models import CommonTime, ResolvedQuery
-from tests.support.factories import ALWAYS, StoreUser
-from tests.support.pages import BROWSER, find_loaded_urls, read_markup
-from tests.support.queries import WEEK
-from tests.support.servers import HOST, Service, free_port
+from tests.support.pages.parsing import BROWSER, find_loaded_urls, read_markup
+from tests.support.scheduling.queries import WEEK
+from tests.support.system.servers import HOST, Service, free_port
+from tests.support.users.factories import ALWAYS, StoreUser
 
 PATH, API = "/heatmap", "/availability/heatmap"
 PUBLIC_URLS = {"user-service": "https://week.example.org", "suggestion-service": "https://find.example.org"}

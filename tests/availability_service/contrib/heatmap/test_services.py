@@ -14,8 +14,8 @@ from availability_service.models import Attendee
 from common.domain.group import AttendeeIndex, Quorum, Segment
 from common.domain.timezones import get_timezone
 from common.domain.window import Window
-from tests.support.reference_model import DAY, ZONES, dst_transitions, local_time, minute, presence, queries
-from tests.support.reference_model import Attendee as ModelAttendee
+from tests.support.scheduling.reference_model import DAY, ZONES, dst_transitions, local_time, minute, presence, queries
+from tests.support.scheduling.reference_model import Attendee as ModelAttendee
 
 ANN, BOB = 0b10, 0b01
 ATTENDEES = AttendeeIndex(("ann", "bob"))

@@ -14,9 +14,9 @@ from rest_framework.test import APIClient
 
 import common.contrib.pages
 from availability_service.contrib.heatmap.svg import HEADER_HEIGHT, LEFT_MARGIN, ROW_HEIGHT
-from tests.support.factories import ALWAYS, StoreUser
-from tests.support.queries import WEEK
-from tests.support.servers import Service
+from tests.support.scheduling.queries import WEEK
+from tests.support.system.servers import Service
+from tests.support.users.factories import ALWAYS, StoreUser
 
 Draw = Callable[..., ET.Element]
 MONDAY = {"start": "2026-11-23", "end": "2026-11-24"}

@@ -12,8 +12,8 @@ from hypothesis import strategies as st
 
 from common.contrib.pages.fields import split_addresses
 from common.contrib.pages.queries import AvailabilityQueryForm
-from tests.support.factories import emails
-from tests.support.reference_model import minute
+from tests.support.scheduling.reference_model import minute
+from tests.support.users.factories import emails
 
 NOW = datetime(2026, 11, 26, 9, 30, tzinfo=UTC)
 ANN, BOB, CARL = "ann@example.org", "bob@example.org", "carl@example.org"

@@ -5,8 +5,8 @@ from typing import Any
 
 import requests
 
-from tests.support.factories import StoreUser
-from tests.support.servers import Service
+from tests.support.system.servers import Service
+from tests.support.users.factories import StoreUser
 
 
 def test_a_buffer_counts_meetings_outside_the_window(

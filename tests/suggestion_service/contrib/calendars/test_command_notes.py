@@ -5,9 +5,9 @@ import json
 import pytest
 import requests
 
-from tests.support.commands import call
-from tests.support.factories import email
-from tests.support.queries import put_resource
+from tests.support.scheduling.queries import put_resource
+from tests.support.system.commands import call
+from tests.support.users.factories import email
 
 ANN = email("ann")
 

@@ -1,6 +1,6 @@
 """Attendees without a calendar in the result."""
 
-from tests.support.queries import FUTURE_WEEK, put_resource
+from tests.support.scheduling.queries import FUTURE_WEEK, put_resource
 
 
 def test_attendee_without_a_calendar_is_not_connected(suggest, store_user, users):

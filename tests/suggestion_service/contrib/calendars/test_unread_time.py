@@ -13,11 +13,11 @@ from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 
 from common.clock import current_minute
-from tests.support.calendar_api import calendar
-from tests.support.commands import call, run
-from tests.support.factories import ALWAYS, email
-from tests.support.find_page import page_text
-from tests.support.properties import min_examples
+from tests.support.calendars.calendar_api import calendar
+from tests.support.pages.find_page import page_text
+from tests.support.scheduling.properties import min_examples
+from tests.support.system.commands import call, run
+from tests.support.users.factories import ALWAYS, email
 from user_service.store import keys
 
 NAMES = ("plain", "read", "unread", "expired")

@@ -4,8 +4,8 @@ import pytest
 import requests
 from rest_framework.test import APIClient
 
-from tests.support.queries import summarize_alternatives
-from tests.support.servers import Service
+from tests.support.scheduling.queries import summarize_alternatives
+from tests.support.system.servers import Service
 
 
 def test_an_event_has_alternatives(client: APIClient, users: Service, availability: Service) -> None:

@@ -7,8 +7,8 @@ import pytest
 import requests
 from rest_framework.test import APIClient
 
-from tests.support.problems import assert_problem, get_field_errors
-from tests.support.servers import Service
+from tests.support.api.problems import assert_problem, get_field_errors
+from tests.support.system.servers import Service
 
 LUNCH = {
     "title": "Team lunch",

@@ -12,8 +12,8 @@ import requests
 from rest_framework.test import APIClient
 
 from common.domain.week import DAYS
-from tests.support.series_readers import read_with_dateutil
-from tests.support.servers import Service
+from tests.support.calendars.series_readers import read_with_dateutil
+from tests.support.system.servers import Service
 
 BERLIN = ZoneInfo("Europe/Berlin")
 QUARTER, DAY, WEEK = timedelta(minutes=15), timedelta(days=1), timedelta(weeks=1)

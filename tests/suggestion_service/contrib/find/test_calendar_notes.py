@@ -6,10 +6,10 @@ import pytest
 from django.test import Client
 
 from suggestion_service import clients
-from tests.support.factories import email
-from tests.support.find_page import WEEK, page_text
-from tests.support.reference_model import minute
-from tests.support.stub_server import StubServer, respond_with
+from tests.support.api.stub_server import StubServer, respond_with
+from tests.support.pages.find_page import WEEK, page_text
+from tests.support.scheduling.reference_model import minute
+from tests.support.users.factories import email
 
 ANN, BOB = email("ann"), email("bob")
 NINE, ELEVEN = minute("2030-01-07T09:00Z"), minute("2030-01-07T11:00Z")

@@ -3,7 +3,7 @@
 import pytest
 
 from suggestion_service.contrib.find.context import Visitor
-from tests.support.factories import email
+from tests.support.users.factories import email
 
 
 @pytest.mark.quick

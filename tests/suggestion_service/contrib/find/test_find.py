@@ -15,12 +15,12 @@ from django.test import Client
 from pytest_django import Settings
 
 from suggestion_service import clients
-from tests.support import ical_parsers
-from tests.support.factories import ALWAYS, StoreUser, email, emails
-from tests.support.find_page import WEEK, page_text
-from tests.support.pages import find_loaded_urls, read_markup
-from tests.support.queries import get_local_noon
-from tests.support.servers import HOST, Service, free_port
+from tests.support.calendars import ical_parsers
+from tests.support.pages.find_page import WEEK, page_text
+from tests.support.pages.parsing import find_loaded_urls, read_markup
+from tests.support.scheduling.queries import get_local_noon
+from tests.support.system.servers import HOST, Service, free_port
+from tests.support.users.factories import ALWAYS, StoreUser, email, emails
 
 ANN, BOB, CYD = email("ann"), email("bob"), email("cyd")
 PUBLIC = {

@@ -9,8 +9,8 @@ import pytest
 import requests
 from django.test import Client
 
-from tests.support.commands import call
-from tests.support.factories import ALWAYS
+from tests.support.system.commands import call
+from tests.support.users.factories import ALWAYS
 
 WINTER = {"start": "2030-01-07", "last_day": "2030-03-03", "timezone": "Europe/Berlin", "duration": "60"}
 

@@ -5,7 +5,7 @@ from typing import Any
 import pytest
 from rest_framework.test import APIClient
 
-from tests.support.pages import BROWSER
+from tests.support.pages.parsing import BROWSER
 
 
 @pytest.mark.parametrize(

@@ -15,11 +15,11 @@ from icalendar import Calendar
 from rest_framework.test import APIClient
 
 from common.domain.timezones import to_epoch_minutes
-from tests.support import commands
-from tests.support.events import ALWAYS, ANN, BEN, FIRST, MONDAY, RED, SEMINAR, hour
-from tests.support.problems import assert_problem
-from tests.support.round_trips import count_round_trips
-from tests.support.threads import call_concurrently
+from tests.support.api.problems import assert_problem
+from tests.support.api.threads import call_concurrently
+from tests.support.meetings.events import ALWAYS, ANN, BEN, FIRST, MONDAY, RED, SEMINAR, hour
+from tests.support.store.round_trips import count_round_trips
+from tests.support.system import commands
 from user_service.contrib.bookings.services import booking_event_id
 from user_service.contrib.meetings.formatting import format_utc
 from user_service.contrib.meetings.services.reserved_time import hold_reservations

@@ -7,9 +7,9 @@ from typing import Any
 import pytest
 from rest_framework.test import APIClient
 
-from tests.support.commands import call
-from tests.support.events import ANN, BEN, MONDAY, RED, hour
-from tests.support.round_trips import count_round_trips
+from tests.support.meetings.events import ANN, BEN, MONDAY, RED, hour
+from tests.support.store.round_trips import count_round_trips
+from tests.support.system.commands import call
 from user_service.contrib.meetings import store
 from user_service.contrib.meetings.identifiers import derive_booking_event_id
 from user_service.contrib.meetings.services.availability import get_conflicts

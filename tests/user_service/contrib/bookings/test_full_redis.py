@@ -4,8 +4,8 @@ from contextlib import contextmanager
 
 import django_redis
 
-from tests.support.events import ANN, MONDAY, hour
-from tests.support.problems import assert_problem
+from tests.support.api.problems import assert_problem
+from tests.support.meetings.events import ANN, MONDAY, hour
 
 
 @contextmanager

@@ -5,8 +5,8 @@ from typing import Any
 import pytest
 from icalendar import Calendar
 
-from tests.support.events import ANN, BEN, FIRST, RED, SEMINAR, hour
-from tests.support.problems import assert_problem
+from tests.support.api.problems import assert_problem
+from tests.support.meetings.events import ANN, BEN, FIRST, RED, SEMINAR, hour
 
 FIELDS = {
     "description": "Bring <b>ID</b>; ask for Ann, floor 2.\n\n\tC:\\New\nEND:VEVENT",

@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.support.events import ANN, BEN, MONDAY, RED, hour
+from tests.support.meetings.events import ANN, BEN, MONDAY, RED, hour
 
 NEW = "new@example.org"
 

@@ -3,11 +3,11 @@
 import pytest
 import time_machine
 
-from tests.support.calendar_api import WORK, calendar, put, sync_due
-from tests.support.events import ANN, BEN, MONDAY, hour
-from tests.support.problems import assert_problem
-from tests.support.reference_model import minute
-from tests.support.unread_time import CUT_OFF
+from tests.support.api.problems import assert_problem
+from tests.support.calendars.calendar_api import WORK, calendar, put, sync_due
+from tests.support.calendars.unread_time import CUT_OFF
+from tests.support.meetings.events import ANN, BEN, MONDAY, hour
+from tests.support.scheduling.reference_model import minute
 
 
 @pytest.fixture

@@ -8,8 +8,8 @@ import django_redis
 import pytest
 from rest_framework.test import APIClient
 
-from tests.support.commands import Result, call
-from tests.support.reference_model import minute
+from tests.support.scheduling.reference_model import minute
+from tests.support.system.commands import Result, call
 
 ANN = "ann@example.org"
 NINE, TEN = minute("2030-01-07T09:00Z"), minute("2030-01-07T10:00Z")

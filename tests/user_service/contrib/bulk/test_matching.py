@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.support.commands import call
+from tests.support.system.commands import call
 
 HOME, WORK = "home@example.org", "work@example.org"
 CARD = "BEGIN:VCARD\nFN:{}\nEMAIL;TYPE=HOME:{}\nEMAIL;TYPE=WORK:{}\nEND:VCARD\n"

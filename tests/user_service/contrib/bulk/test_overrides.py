@@ -8,8 +8,8 @@ import django_redis
 import pytest
 from rest_framework.test import APIClient
 
-from tests.support.commands import call
-from tests.support.user_requests import AWAY, CHRISTMAS_EVE_PATH, MORNING, OVERRIDES_PATH, put_json
+from tests.support.system.commands import call
+from tests.support.users.user_requests import AWAY, CHRISTMAS_EVE_PATH, MORNING, OVERRIDES_PATH, put_json
 
 
 def test_overrides_are_deleted_with_the_user_and_imported_again(client: APIClient, ann: dict[str, Any]) -> None:

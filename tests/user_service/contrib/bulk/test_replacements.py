@@ -4,7 +4,7 @@ import json
 
 import pytest
 
-from tests.support.imports import IDA, import_lines
+from tests.support.users.imports import IDA, import_lines
 
 
 def build_json(**fields):

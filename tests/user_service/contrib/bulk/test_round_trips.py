@@ -6,8 +6,7 @@ from typing import Any
 
 from rest_framework.test import APIClient
 
-from tests.support.commands import call
-from tests.support.user_records import (
+from tests.support.store.user_records import (
     ANN,
     ANN_PATH,
     FUTURE_FIELDS,
@@ -19,7 +18,8 @@ from tests.support.user_records import (
     store_future_fields,
     store_legacy_user,
 )
-from tests.support.user_requests import EST_ERROR
+from tests.support.system.commands import call
+from tests.support.users.user_requests import EST_ERROR
 from user_service.store import keys, users
 
 

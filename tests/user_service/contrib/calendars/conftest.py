@@ -8,7 +8,7 @@ import pytest
 from cryptography.fernet import Fernet
 from django.test import override_settings
 
-from tests.support.oauth_calendars import CLIENT
+from tests.support.calendars.oauth_calendars import CLIENT
 
 
 @pytest.fixture

@@ -9,12 +9,12 @@ import django_redis
 import pytest
 from cryptography.fernet import Fernet
 
-from tests.support.calendar_api import NINE, WORK, connect, get_work_calendar, put, sync_again, sync_due
-from tests.support.mail_server import MailServer
-from tests.support.oauth_calendars import Google
-from tests.support.servers import eventually
-from tests.support.stub_server import respond_with
-from tests.support.unread_time import ANN, HEALTHY_FEED, NOT_FOUND, feed_server, later
+from tests.support.api.stub_server import respond_with
+from tests.support.calendars.calendar_api import NINE, WORK, connect, get_work_calendar, put, sync_again, sync_due
+from tests.support.calendars.oauth_calendars import Google
+from tests.support.calendars.unread_time import ANN, HEALTHY_FEED, NOT_FOUND, feed_server, later
+from tests.support.mail.mail_server import MailServer
+from tests.support.system.servers import eventually
 from user_service.contrib.notifications import tasks
 from user_service.store import keys, users
 

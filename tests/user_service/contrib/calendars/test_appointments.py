@@ -6,9 +6,9 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from common.domain.intervals import FOREVER, Interval, clip, merge, pack
-from tests.support.calendar_files import END, calendar, event
-from tests.support.calendar_reader import sync_file
-from tests.support.work_calendar import build_work_calendar
+from tests.support.calendars.calendar_files import END, calendar, event
+from tests.support.calendars.calendar_reader import sync_file
+from tests.support.calendars.work_calendar import build_work_calendar
 from user_service.contrib.calendars.appointments import (
     MAX_APPOINTMENTS,
     list_times,

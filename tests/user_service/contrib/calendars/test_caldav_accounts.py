@@ -8,8 +8,8 @@ import pytest
 from cryptography.fernet import Fernet
 from django.test import Client
 
-from tests.support.caldav_servers import PASSWORD, USERNAME, Radicale
-from tests.support.calendar_api import (
+from tests.support.calendars.caldav_servers import PASSWORD, USERNAME, Radicale
+from tests.support.calendars.calendar_api import (
     CALENDARS,
     NINE,
     WORK,
@@ -22,7 +22,7 @@ from tests.support.calendar_api import (
     sync_again,
     sync_due,
 )
-from tests.support.servers import HOST
+from tests.support.system.servers import HOST
 from user_service.contrib.calendars import store, sync
 from user_service.contrib.calendars.connect.selection import get_selection_to_keep
 

@@ -16,14 +16,14 @@ from rest_framework.test import APIClient
 
 from common.clock import current_minute
 from common.domain.intervals import pack
-from tests.support import calendar_providers as dav
-from tests.support import page_bookings
-from tests.support.calendar_api import CALENDARS, WORK, busy, connect, put, sync_again, sync_due
-from tests.support.calendar_files import calendar, event, format_interval, minutes
-from tests.support.events import ANN, BEN, MONDAY, hour
-from tests.support.oauth_calendars import CLIENT, Google, Microsoft
-from tests.support.pages import read_form
-from tests.support.stub_server import StubServer, respond_with
+from tests.support.api.stub_server import StubServer, respond_with
+from tests.support.calendars import calendar_providers as dav
+from tests.support.calendars.calendar_api import CALENDARS, WORK, busy, connect, put, sync_again, sync_due
+from tests.support.calendars.calendar_files import calendar, event, format_interval, minutes
+from tests.support.calendars.oauth_calendars import CLIENT, Google, Microsoft
+from tests.support.meetings.events import ANN, BEN, MONDAY, hour
+from tests.support.pages import page_bookings
+from tests.support.pages.parsing import read_form
 from user_service.store import keys
 
 pytestmark = pytest.mark.usefixtures("calendar_keys", "book")

@@ -11,7 +11,7 @@ from cryptography.fernet import Fernet
 
 from common.config.env import KEYGEN_COMMAND
 from common.exceptions import APIProblem
-from tests.support.calendar_reader import USER
+from tests.support.calendars.calendar_reader import USER
 from user_service.contrib.calendars.crypto import DECRYPTION_FAILED, decrypt_credentials, encrypt_credentials
 from user_service.contrib.calendars.models import Calendar
 from user_service.contrib.calendars.sandbox.exceptions import UserActionRequired

@@ -8,17 +8,17 @@ from pathlib import Path
 import pytest
 import requests
 
-from tests.support.calendar_api import calendar, event
-from tests.support.commands import command, run
-from tests.support.factories import create_user
-from tests.support.rewrites import (
+from tests.support.calendars.calendar_api import calendar, event
+from tests.support.store.rewrites import (
     count_rewrites,
     is_rewriting,
     let_time_pass_after_the_attempt,
     no_room_for_a_rewrite,
     slow_down_rewrites,
 )
-from tests.support.servers import Redis, Server, Service, eventually
+from tests.support.system.commands import command, run
+from tests.support.system.servers import Redis, Server, Service, eventually
+from tests.support.users.factories import create_user
 from user_service.store import keys
 
 ANN = "ann@example.org"

@@ -9,10 +9,10 @@ import pytest
 from cryptography.fernet import Fernet
 
 from common.clock import current_minute
-from tests.support import calendar_providers as dav
-from tests.support.calendar_api import BUSY, CALENDARS, WORK, calendar, event, put, sync_again, sync_due
-from tests.support.commands import call
-from tests.support.stub_server import StubServer, respond_with
+from tests.support.api.stub_server import StubServer, respond_with
+from tests.support.calendars import calendar_providers as dav
+from tests.support.calendars.calendar_api import BUSY, CALENDARS, WORK, calendar, event, put, sync_again, sync_due
+from tests.support.system.commands import call
 from user_service.contrib.calendars import crypto, store, tasks
 from user_service.contrib.calendars.connect.selection import list_choices
 from user_service.store import locks, users

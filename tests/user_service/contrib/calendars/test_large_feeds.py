@@ -7,9 +7,19 @@ import pytest
 import time_machine
 from rest_framework.test import APIClient
 
-from tests.support.calendar_api import NINE, WORK, busy, calendar, event, get_work_calendar, interval, put, sync_due
-from tests.support.stub_server import StubServer, respond_with
-from tests.support.work_calendar import build_work_calendar
+from tests.support.api.stub_server import StubServer, respond_with
+from tests.support.calendars.calendar_api import (
+    NINE,
+    WORK,
+    busy,
+    calendar,
+    event,
+    get_work_calendar,
+    interval,
+    put,
+    sync_due,
+)
+from tests.support.calendars.work_calendar import build_work_calendar
 from user_service.contrib.calendars import settings as defaults
 from user_service.contrib.calendars.sandbox import files, runner
 from user_service.contrib.calendars.sandbox.clients import caldav, feed, oauth_busy_times

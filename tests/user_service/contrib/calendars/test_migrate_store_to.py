@@ -9,10 +9,10 @@ import django_redis
 import pytest
 from rest_framework.test import APIClient
 
-from tests.support.commands import command
-from tests.support.servers import ROOT, Redis, eventually
-from tests.support.user_data import user_path
-from tests.support.user_records import dump_transferred_data
+from tests.support.store.user_records import dump_transferred_data
+from tests.support.system.commands import command
+from tests.support.system.servers import ROOT, Redis, eventually
+from tests.support.users.user_data import user_path
 from user_service.store import keys, transfer
 
 

@@ -15,10 +15,10 @@ from prometheus_client.parser import text_string_to_metric_families
 from rest_framework.test import APIClient
 
 from common.monitoring.metrics import render_metrics
-from tests.support.calendar_api import WORK, calendar, event, put, sync_again, sync_due
-from tests.support.commands import call
-from tests.support.stub_server import StubServer, respond_with
-from tests.support.unread_time import later
+from tests.support.api.stub_server import StubServer, respond_with
+from tests.support.calendars.calendar_api import WORK, calendar, event, put, sync_again, sync_due
+from tests.support.calendars.unread_time import later
+from tests.support.system.commands import call
 from user_service.contrib.calendars import store
 from user_service.contrib.calendars.models import MissingCalendar
 from user_service.contrib.lib import heartbeat, worker

@@ -6,8 +6,8 @@ import django_redis
 import pytest
 
 from common.domain.intervals import pack
-from tests.support.calendar_api import BUSY, WORK, get_work_calendar, put, sync_due
-from tests.support.reference_model import minute
+from tests.support.calendars.calendar_api import BUSY, WORK, get_work_calendar, put, sync_due
+from tests.support.scheduling.reference_model import minute
 from user_service.contrib.calendars import store
 from user_service.store import keys
 

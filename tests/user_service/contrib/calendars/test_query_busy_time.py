@@ -11,9 +11,9 @@ import pytest
 from rest_framework.test import APIClient
 
 from common.server import concurrency
-from tests.support.commands import call
-from tests.support.problems import assert_problem
-from tests.support.user_requests import CreateUser, query_availability
+from tests.support.api.problems import assert_problem
+from tests.support.system.commands import call
+from tests.support.users.user_requests import CreateUser, query_availability
 from user_service.store import availability, keys
 
 MONDAY = 31_566_240  # 7 January 2030, in minutes since the epoch

@@ -8,9 +8,9 @@ from collections.abc import Iterator
 import pytest
 import requests
 
-from tests.support.commands import run
-from tests.support.problems import assert_problem
-from tests.support.servers import Redis, Service
+from tests.support.api.problems import assert_problem
+from tests.support.system.commands import run
+from tests.support.system.servers import Redis, Service
 
 ANN, BOB = "/users/ann@example.org", "/users/bob@example.org"
 DAY = f"{ANN}/overrides/2030-01-08"

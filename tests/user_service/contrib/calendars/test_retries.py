@@ -5,10 +5,10 @@ from datetime import UTC, datetime, timedelta
 import pytest
 import time_machine
 
-from tests.support.calendar_api import WORK, connect, get_work_calendar, put, sync_due
-from tests.support.oauth_calendars import Google
-from tests.support.stub_server import respond_with
-from tests.support.unread_time import HEALTHY_FEED, feed_server, is_blocked
+from tests.support.api.stub_server import respond_with
+from tests.support.calendars.calendar_api import WORK, connect, get_work_calendar, put, sync_due
+from tests.support.calendars.oauth_calendars import Google
+from tests.support.calendars.unread_time import HEALTHY_FEED, feed_server, is_blocked
 
 pytestmark = pytest.mark.usefixtures("ann", "oauth_settings", "calendar_keys")
 

@@ -7,8 +7,9 @@ import django_redis
 import pytest
 
 from common.domain.intervals import pack
-from tests.support import calendar_providers as dav
-from tests.support.calendar_api import (
+from tests.support.api.stub_server import close_connection, respond_with
+from tests.support.calendars import calendar_providers as dav
+from tests.support.calendars.calendar_api import (
     HOUR,
     NINE,
     WORK,
@@ -22,9 +23,8 @@ from tests.support.calendar_api import (
     sync_again,
     sync_due,
 )
-from tests.support.oauth_calendars import Google, Microsoft, respond_with_error
-from tests.support.stub_server import close_connection, respond_with
-from tests.support.unread_time import ANN, feed_server, is_blocked, later
+from tests.support.calendars.oauth_calendars import Google, Microsoft, respond_with_error
+from tests.support.calendars.unread_time import ANN, feed_server, is_blocked, later
 from user_service.contrib.calendars import store
 from user_service.store import keys
 

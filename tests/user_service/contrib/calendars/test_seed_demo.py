@@ -8,7 +8,7 @@ import pytest
 import time_machine
 from rest_framework.test import APIClient
 
-from tests.support.commands import call
+from tests.support.system.commands import call
 
 HANA = "hana@example.org"
 

@@ -9,8 +9,8 @@ import pytest
 import time_machine
 from rest_framework.test import APIClient
 
-from tests.support.commands import call
-from tests.support.user_requests import HOUR_HEADINGS
+from tests.support.system.commands import call
+from tests.support.users.user_requests import HOUR_HEADINGS
 from user_service.contrib.calendars import store
 from user_service.contrib.calendars.models import Calendar, CalendarState
 

@@ -21,7 +21,8 @@ from django.test import Client
 from rest_framework.test import APIClient
 
 from common.domain.intervals import FOREVER
-from tests.support.calendar_api import (
+from tests.support.api.stub_server import Behavior, StubServer, close_connection, in_sequence, respond_with
+from tests.support.calendars.calendar_api import (
     HOUR,
     NINE,
     WORK,
@@ -36,10 +37,9 @@ from tests.support.calendar_api import (
     sync_again,
     sync_due,
 )
-from tests.support.calendar_providers import PASSWORD, USERNAME, CalDAVProvider, link, multistatus, response
-from tests.support.calendar_providers import calendar as properties
-from tests.support.oauth_calendars import Google, Microsoft, respond_with_error
-from tests.support.stub_server import Behavior, StubServer, close_connection, in_sequence, respond_with
+from tests.support.calendars.calendar_providers import PASSWORD, USERNAME, CalDAVProvider, link, multistatus, response
+from tests.support.calendars.calendar_providers import calendar as properties
+from tests.support.calendars.oauth_calendars import Google, Microsoft, respond_with_error
 from user_service.contrib.calendars import store
 from user_service.store import keys
 

@@ -13,8 +13,8 @@ import pytest
 import time_machine
 from rest_framework.test import APIClient
 
-from tests.support.calendar_api import NINE, WORK, busy, calendar, event, interval, put, sync_due
-from tests.support.stub_server import StubServer, respond_with
+from tests.support.api.stub_server import StubServer, respond_with
+from tests.support.calendars.calendar_api import NINE, WORK, busy, calendar, event, interval, put, sync_due
 from user_service.contrib.calendars import sync
 from user_service.contrib.calendars.tasks import claim_sync_job
 from user_service.store import keys

@@ -12,8 +12,8 @@ from rest_framework.test import APIClient
 
 from common.config.optional_apps import get_enabled_apps
 from common.domain.sync_status import CalendarSyncStatus
-from tests.support.calendar_api import WORK, calendar, event, put, sync_due
-from tests.support.stub_server import StubServer, respond_with
+from tests.support.api.stub_server import StubServer, respond_with
+from tests.support.calendars.calendar_api import WORK, calendar, event, put, sync_due
 from user_service.contrib.calendars import store
 from user_service.contrib.calendars.models import RESERVATIONS_CALENDAR, Calendar
 from user_service.store import keys

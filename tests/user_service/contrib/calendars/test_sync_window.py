@@ -10,8 +10,8 @@ from cryptography.fernet import Fernet
 from django.test import override_settings
 from rest_framework.test import APIClient
 
-from tests.support.commands import call
-from tests.support.stub_server import StubServer, respond_with
+from tests.support.api.stub_server import StubServer, respond_with
+from tests.support.system.commands import call
 
 pytestmark = pytest.mark.long
 

@@ -2,12 +2,12 @@
 
 import pytest
 
-from tests.support import calendar_providers as dav
-from tests.support.calendar_api import CALENDARS, NINE, busy, interval, put, sync_due
-from tests.support.calendar_files import calendar, event
-from tests.support.commands import run
-from tests.support.stub_server import StubServer, respond_with
-from tests.support.timezone_rules import install_former_rules
+from tests.support.api.stub_server import StubServer, respond_with
+from tests.support.calendars import calendar_providers as dav
+from tests.support.calendars.calendar_api import CALENDARS, NINE, busy, interval, put, sync_due
+from tests.support.calendars.calendar_files import calendar, event
+from tests.support.config.timezone_rules import install_former_rules
+from tests.support.system.commands import run
 
 HOME = "/remote.php/dav/calendars/ann@example.org/"
 

@@ -5,8 +5,10 @@ from typing import Any
 import pytest
 from rest_framework.test import APIClient
 
-from tests.support import calendar_files
-from tests.support.calendar_api import (
+from tests.support.api.problems import get_field_errors
+from tests.support.api.stub_server import StubServer, respond_with
+from tests.support.calendars import calendar_files
+from tests.support.calendars.calendar_api import (
     WORK,
     busy,
     calendar,
@@ -17,9 +19,7 @@ from tests.support.calendar_api import (
     sync_again,
     sync_due,
 )
-from tests.support.calendar_files import NINE, NINE_IS_BUSY, read_busy
-from tests.support.problems import get_field_errors
-from tests.support.stub_server import StubServer, respond_with
+from tests.support.calendars.calendar_files import NINE, NINE_IS_BUSY, read_busy
 
 TRANSPARENT = "TRANSP:TRANSPARENT"
 FREE_IN_OUTLOOK = (TRANSPARENT, "X-MICROSOFT-CDO-BUSYSTATUS:FREE")

@@ -5,9 +5,9 @@ from typing import Any
 
 from rest_framework.test import APIClient
 
-from tests.support.calendar_files import calendar, event
-from tests.support.commands import call
-from tests.support.user_records import ANN, ANN_PATH, FUTURE_FIELDS, get_future_fields, store_future_fields
+from tests.support.calendars.calendar_files import calendar, event
+from tests.support.store.user_records import ANN, ANN_PATH, FUTURE_FIELDS, get_future_fields, store_future_fields
+from tests.support.system.commands import call
 from user_service.store import keys
 
 WORK = f"{ANN_PATH}/calendars/work"

@@ -10,8 +10,9 @@ import pytest
 
 from common.clock import current_minute
 from common.config.optional_apps import get_enabled_apps
-from tests.support.caldav_servers import PASSWORD, USERNAME, Radicale
-from tests.support.calendar_api import (
+from tests.support.api.stub_server import respond_with
+from tests.support.calendars.caldav_servers import PASSWORD, USERNAME, Radicale
+from tests.support.calendars.calendar_api import (
     CALENDARS,
     HOUR,
     NINE,
@@ -27,10 +28,8 @@ from tests.support.calendar_api import (
     sync_again,
     sync_due,
 )
-from tests.support.commands import call
-from tests.support.oauth_calendars import Google, Microsoft
-from tests.support.stub_server import respond_with
-from tests.support.unread_time import (
+from tests.support.calendars.oauth_calendars import Google, Microsoft
+from tests.support.calendars.unread_time import (
     ANN,
     CUT_OFF,
     DAY_MINUTES,
@@ -40,6 +39,7 @@ from tests.support.unread_time import (
     is_blocked,
     later,
 )
+from tests.support.system.commands import call
 from user_service.contrib.calendars import store, upgrades
 from user_service.store import keys, users
 

@@ -2,7 +2,7 @@
 
 import json
 
-from tests.support.commands import call
+from tests.support.system.commands import call
 
 
 def test_users_without_calendars_are_listed_in_pages(client):

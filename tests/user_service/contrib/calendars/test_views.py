@@ -17,7 +17,9 @@ import pytest
 from django.test import override_settings
 from rest_framework.test import APIClient
 
-from tests.support.calendar_api import (
+from tests.support.api.problems import assert_problem, get_field_errors
+from tests.support.api.stub_server import StubServer, close_connection, respond_with
+from tests.support.calendars.calendar_api import (
     BUSY,
     CALENDARS,
     NINE,
@@ -30,10 +32,8 @@ from tests.support.calendar_api import (
     put,
     sync_due,
 )
-from tests.support.commands import call
-from tests.support.problems import assert_problem, get_field_errors
-from tests.support.redis_data import unwritable
-from tests.support.stub_server import StubServer, close_connection, respond_with
+from tests.support.store.redis_data import unwritable
+from tests.support.system.commands import call
 from user_service.contrib.calendars import store
 from user_service.contrib.calendars.crypto import DECRYPTION_FAILED
 from user_service.store import keys

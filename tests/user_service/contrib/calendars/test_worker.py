@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 
 from common.exceptions import ServiceUnavailable
-from tests.support.commands import call
+from tests.support.system.commands import call
 from user_service.contrib.lib import worker
 from user_service.models import User
 

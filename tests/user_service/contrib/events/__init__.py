@@ -1,1 +1,1 @@
-"""Tests of events."""
+"""Tests of polls, and of the API under /events."""

@@ -9,8 +9,8 @@ from typing import Any
 import pytest
 from icalendar import Calendar
 
-from tests.support import commands
-from tests.support.events import ANN, BEN, FIRST, RED, SEMINAR, hour
+from tests.support.meetings.events import ANN, BEN, FIRST, RED, SEMINAR, hour
+from tests.support.system import commands
 from user_service.contrib.meetings import store as event_store
 from user_service.contrib.notifications import store, tasks
 from user_service.store import users

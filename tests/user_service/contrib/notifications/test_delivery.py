@@ -9,9 +9,9 @@ from typing import Any
 
 import pytest
 
-from tests.support.events import ANN, BEN, FIRST, SEMINAR, hour
-from tests.support.servers import eventually
-from tests.support.threads import run_in_threads
+from tests.support.api.threads import run_in_threads
+from tests.support.meetings.events import ANN, BEN, FIRST, SEMINAR, hour
+from tests.support.system.servers import eventually
 from user_service.contrib.notifications import clients, store, tasks
 from user_service.store import connection, keys
 from user_service.store.connection import run

@@ -8,11 +8,11 @@ import pytest
 from django.test import Client
 from icalendar import Calendar
 
-from tests.support.event_pages import extract_link_path
-from tests.support.events import CHOIR, SERIES
-from tests.support.pages import read_form
-from tests.support.servers import eventually
-from tests.support.threads import run_in_threads
+from tests.support.api.threads import run_in_threads
+from tests.support.meetings.events import CHOIR, SERIES
+from tests.support.pages.event_pages import extract_link_path
+from tests.support.pages.parsing import read_form
+from tests.support.system.servers import eventually
 from user_service.contrib.meetings import store as event_store
 from user_service.contrib.meetings.models import Owner
 from user_service.store import keys, users

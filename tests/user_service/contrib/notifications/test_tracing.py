@@ -9,9 +9,10 @@ import pytest
 from django.test import Client
 from icalendar import Calendar
 
-from tests.support import commands, page_bookings
-from tests.support.event_pages import extract_link_path
-from tests.support.events import ANN, BEN, FIRST, RED, SEMINAR, hour
+from tests.support.meetings.events import ANN, BEN, FIRST, RED, SEMINAR, hour
+from tests.support.pages import page_bookings
+from tests.support.pages.event_pages import extract_link_path
+from tests.support.system import commands
 from user_service.contrib.meetings.identifiers import derive_booking_event_id, hash_key
 from user_service.contrib.notifications.services import subscriptions
 from user_service.contrib.notifications.tokens import Subscription

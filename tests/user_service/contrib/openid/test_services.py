@@ -13,7 +13,7 @@ import time_machine
 from django.test import Client
 
 from common.exceptions import APIProblem, BadGateway, ServiceUnavailable
-from tests.support.provider import (
+from tests.support.access.provider import (
     AUDIENCE,
     CLIENT_ID,
     DISCOVERY,
@@ -26,8 +26,8 @@ from tests.support.provider import (
     build_jwt,
     make_key,
 )
-from tests.support.servers import TIMEOUT_SECONDS
-from tests.support.stub_server import Behavior, close_connection, respond_with, send_raw
+from tests.support.api.stub_server import Behavior, close_connection, respond_with, send_raw
+from tests.support.system.servers import TIMEOUT_SECONDS
 from tests.user_service.contrib.openid.urls import NEXT
 from user_service.contrib.lib.http import MAX_RESPONSE_BYTES
 from user_service.contrib.openid import clients, services

@@ -17,7 +17,7 @@ from rest_framework.exceptions import AuthenticationFailed
 
 from common.api import authentication
 from common.exceptions import ServiceUnavailable
-from tests.support.provider import (
+from tests.support.access.provider import (
     AUDIENCE,
     DISCOVERY,
     KEYS,
@@ -28,8 +28,8 @@ from tests.support.provider import (
     build_jwt,
     make_key,
 )
-from tests.support.servers import ROOT, TIMEOUT_SECONDS
-from tests.support.stub_server import Behavior, close_connection, closed_port, respond_with, send_raw
+from tests.support.api.stub_server import Behavior, close_connection, closed_port, respond_with, send_raw
+from tests.support.system.servers import ROOT, TIMEOUT_SECONDS
 from user_service.contrib.lib.http import MAX_RESPONSE_BYTES
 from user_service.contrib.openid import clients, tokens
 from user_service.contrib.openid.checks import check_settings

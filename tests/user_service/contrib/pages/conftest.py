@@ -5,7 +5,7 @@ from collections.abc import Iterator
 import pytest
 from django.test import Client
 
-from tests.support.servers import HOST, Service, free_port
+from tests.support.system.servers import HOST, Service, free_port
 
 
 @pytest.fixture

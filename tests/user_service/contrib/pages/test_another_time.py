@@ -11,8 +11,8 @@ from django.test import Client
 
 from common.contrib.pages.cookies import TIMEZONE_COOKIE
 from common.domain.timezones import from_epoch_minutes
-from tests.support.event_pages import create, save
-from tests.support.pages import read_form
+from tests.support.pages.event_pages import create, save
+from tests.support.pages.parsing import read_form
 
 FORTNIGHTLY = {"repeat": "fortnightly", "until": "2030-02-19"}
 

@@ -10,9 +10,9 @@ from urllib.parse import parse_qs, urlencode, urlsplit
 import pytest
 from django.test import Client
 
-from tests.support.event_pages import create, save
-from tests.support.page_bookings import TEN, book, booking_url, decline, get_busy_times, hours, reschedule, submit
-from tests.support.pages import read_form, read_markup
+from tests.support.pages.event_pages import create, save
+from tests.support.pages.page_bookings import TEN, book, booking_url, decline, get_busy_times, hours, reschedule, submit
+from tests.support.pages.parsing import read_form, read_markup
 
 ANN, BEN, CLEO = (f"{name}@example.org" for name in ("ann", "ben", "cleo"))
 SHOWN = '<span class="phrase">Mon 7 Jan,</span> <span class="phrase">10:00 to 11:00</span>'

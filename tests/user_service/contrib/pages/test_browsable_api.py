@@ -15,8 +15,8 @@ import requests
 from django.test import Client
 from rest_framework.test import APIClient
 
-from tests.support.pages import BROWSER, find_loaded_urls, read_form
-from tests.support.servers import Service
+from tests.support.pages.parsing import BROWSER, find_loaded_urls, read_form
+from tests.support.system.servers import Service
 
 ANN = "/users/ann@example.org"
 _URL_IN_CSS = re.compile(r"url\(\s*['\"]?([^'\")]+)|@import\s+['\"]([^'\"]+)")

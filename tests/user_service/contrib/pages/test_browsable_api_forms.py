@@ -6,7 +6,7 @@ import pytest
 from rest_framework.test import APIClient
 
 from common.api.emails import MAX_EMAILS
-from tests.support.pages import BROWSER
+from tests.support.pages.parsing import BROWSER
 
 ANN = "/users/ann@example.org"
 OWN_ORIGIN, FOREIGN_ORIGIN = "http://testserver", "http://evil.example"

@@ -9,8 +9,8 @@ import pytest
 from django.test import Client
 
 from common.contrib.pages.cookies import TIMEZONE_COOKIE
-from tests.support.event_pages import DAY, create, save
-from tests.support.pages import read_form
+from tests.support.pages.event_pages import DAY, create, save
+from tests.support.pages.parsing import read_form
 
 NAME, QUERY = "Dora & Co", "?person=Dora+%26+Co"
 

@@ -10,8 +10,8 @@ import pytest
 from django.test import Client
 from time_machine import TimeMachineFixture
 
-from tests.support.event_pages import DAY, confirm, create, save
-from tests.support.pages import read_form
+from tests.support.pages.event_pages import DAY, confirm, create, save
+from tests.support.pages.parsing import read_form
 from user_service.contrib.meetings import store as event_store
 
 BERLIN = ZoneInfo("Europe/Berlin")

@@ -11,8 +11,8 @@ from django.test import Client
 from time_machine import TimeMachineFixture
 
 from common.contrib.pages.cookies import TIMEZONE_COOKIE
-from tests.support.event_pages import DAY, confirm, create, save
-from tests.support.pages import find_loaded_urls, read_form
+from tests.support.pages.event_pages import DAY, confirm, create, save
+from tests.support.pages.parsing import find_loaded_urls, read_form
 from user_service.contrib.pages.cookies import KEY_COOKIE
 
 

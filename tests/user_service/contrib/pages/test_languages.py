@@ -7,9 +7,9 @@ import pytest
 from django.test import Client
 from rest_framework.test import APIClient
 
-from tests.support.commands import call
-from tests.support.event_pages import create, save
-from tests.support.pages import read_form
+from tests.support.pages.event_pages import create, save
+from tests.support.pages.parsing import read_form
+from tests.support.system.commands import call
 
 TOO_MANY = {"min_attendees": 100_000}
 

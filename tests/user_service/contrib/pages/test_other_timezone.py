@@ -9,9 +9,9 @@ import pytest
 from django.test import Client
 
 from common.contrib.pages.cookies import TIMEZONE_COOKIE
-from tests.support.event_pages import DAY, create, save
-from tests.support.page_bookings import book, hours, read_dates
-from tests.support.pages import read_form, read_markup
+from tests.support.pages.event_pages import DAY, create, save
+from tests.support.pages.page_bookings import book, hours, read_dates
+from tests.support.pages.parsing import read_form, read_markup
 
 HONOLULU, TEHRAN = "Pacific/Honolulu", "Asia/Tehran"
 ANN, BEN = "ann@example.org", "ben@example.org"

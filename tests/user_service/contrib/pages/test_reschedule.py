@@ -8,9 +8,9 @@ import pytest
 import time_machine
 from django.test import Client
 
-from tests.support.event_pages import create, save
-from tests.support.page_bookings import book, get_busy_times, hours, reschedule
-from tests.support.pages import read_form
+from tests.support.pages.event_pages import create, save
+from tests.support.pages.page_bookings import book, get_busy_times, hours, reschedule
+from tests.support.pages.parsing import read_form
 
 ANN, BEN, CLEO = (f"{name}@example.org" for name in ("ann", "ben", "cleo"))
 MONDAYS = {"repeat": "weekly", "until": "2030-01-28"}  # 7 January 2030 is a Monday

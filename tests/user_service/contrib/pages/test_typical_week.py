@@ -11,7 +11,7 @@ import time_machine
 from django.test import Client
 
 from common.contrib.pages.cookies import TIMEZONE_COOKIE
-from tests.support.pages import read_form
+from tests.support.pages.parsing import read_form
 from user_service.contrib.pages.grid import find_typical_week
 
 WEEK = timedelta(weeks=1)

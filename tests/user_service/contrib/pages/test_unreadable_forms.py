@@ -5,8 +5,8 @@ from collections.abc import Iterator
 import pytest
 from django.test import Client
 
-from tests.support.raw_http import BODY_SECONDS, END, UNREADABLE_BODIES, send_raw
-from tests.support.servers import Service
+from tests.support.api.raw_http import BODY_SECONDS, END, UNREADABLE_BODIES, send_raw
+from tests.support.system.servers import Service
 
 
 @pytest.fixture(scope="module")

@@ -10,9 +10,9 @@ from django.utils.html import strip_tags
 from hypothesis import HealthCheck, example, given, settings
 
 from common.contrib.pages.cookies import TIMEZONE_COOKIE
-from tests.support.event_pages import save
-from tests.support.pages import read_form, read_markup
-from tests.support.polls_abroad import BERLIN, LOS_ANGELES, TUESDAY_TO_THURSDAY, PollAbroad, polls_abroad
+from tests.support.pages.event_pages import save
+from tests.support.pages.parsing import read_form, read_markup
+from tests.support.pages.polls_abroad import BERLIN, LOS_ANGELES, TUESDAY_TO_THURSDAY, PollAbroad, polls_abroad
 
 TUESDAY = TUESDAY_TO_THURSDAY[:1]
 PARTY = PollAbroad(BERLIN, dates=TUESDAY, start=time(20), end=time(2))

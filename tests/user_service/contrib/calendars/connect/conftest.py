@@ -5,8 +5,8 @@ from typing import Any
 
 import pytest
 
-from tests.support.calendar_api import HOUR, NINE
-from tests.support.oauth_calendars import Google, Microsoft, OAuthCalendars
+from tests.support.calendars.calendar_api import HOUR, NINE
+from tests.support.calendars.oauth_calendars import Google, Microsoft, OAuthCalendars
 
 
 @pytest.fixture

@@ -13,9 +13,9 @@ from cryptography.fernet import Fernet
 from django.test import Client
 from rest_framework.test import APIClient
 
-from tests.support.calendar_api import WORK, sync_due
-from tests.support.emulators import Emulate, MyWorld, Relay, install, pip_install
-from tests.support.oauth_calendars import ACCOUNT, CLIENT, Google, Grant
+from tests.support.calendars.calendar_api import WORK, sync_due
+from tests.support.calendars.emulators import Emulate, MyWorld, Relay, install, pip_install
+from tests.support.calendars.oauth_calendars import ACCOUNT, CLIENT, Google, Grant
 from user_service.contrib.calendars.sandbox.clients.oauth import OAuthApp
 from user_service.contrib.calendars.sandbox.clients.oauth_busy_times import FetchOptions, fetch_account
 

@@ -11,7 +11,10 @@ from cryptography.fernet import Fernet
 from django.test import Client
 from rest_framework.test import APIClient
 
-from tests.support.calendar_api import (
+from tests.support.api.contract import omit_read_only_fields
+from tests.support.api.problems import assert_problem, get_field_errors
+from tests.support.api.stub_server import close_connection, respond_with
+from tests.support.calendars.calendar_api import (
     BUSY,
     CALENDARS,
     HOUR,
@@ -27,11 +30,8 @@ from tests.support.calendar_api import (
     sync_again,
     sync_due,
 )
-from tests.support.commands import call
-from tests.support.contract import omit_read_only_fields
-from tests.support.oauth_calendars import ACCOUNT, Google, Microsoft, OAuthCalendars, respond_with_error
-from tests.support.problems import assert_problem, get_field_errors
-from tests.support.stub_server import close_connection, respond_with
+from tests.support.calendars.oauth_calendars import ACCOUNT, Google, Microsoft, OAuthCalendars, respond_with_error
+from tests.support.system.commands import call
 from user_service.contrib.calendars import store
 from user_service.contrib.calendars.checks import check_settings
 from user_service.contrib.calendars.connect.providers import get_oauth_app

@@ -4,9 +4,9 @@ import socket
 
 import pytest
 
-from tests.support.calendar_api import HOUR, NINE, busy, connect, interval, sync_again
-from tests.support.oauth_calendars import respond_with_error
-from tests.support.stub_server import HOST, StubServer, respond_with
+from tests.support.api.stub_server import HOST, StubServer, respond_with
+from tests.support.calendars.calendar_api import HOUR, NINE, busy, connect, interval, sync_again
+from tests.support.calendars.oauth_calendars import respond_with_error
 from user_service.contrib.calendars.connect.providers import get_oauth_app
 from user_service.contrib.calendars.connect.selection import list_choices
 from user_service.contrib.calendars.crypto import decrypt_credentials

@@ -6,7 +6,7 @@ from datetime import timedelta
 import pytest
 
 from common.domain.timezones import MINUTE
-from tests.support.calendar_files import (
+from tests.support.calendars.calendar_files import (
     CUSTOM_ZONE,
     NINE,
     NINE_IS_BUSY,
@@ -16,7 +16,7 @@ from tests.support.calendar_files import (
     minutes,
     read_busy,
 )
-from tests.support.calendar_reader import sync_file
+from tests.support.calendars.calendar_reader import sync_file
 from user_service.contrib.calendars.sandbox.exceptions import CalendarParseError
 
 DAILY = f"{NINE}RRULE:FREQ=DAILY;COUNT=3\n"

@@ -5,7 +5,7 @@ from io import BytesIO
 
 import pytest
 
-from tests.support.calendar_files import (
+from tests.support.calendars.calendar_files import (
     END,
     NINE,
     NINE_IS_BUSY,
@@ -16,7 +16,7 @@ from tests.support.calendar_files import (
     minutes,
     read_busy,
 )
-from tests.support.calendar_reader import sync_file
+from tests.support.calendars.calendar_reader import sync_file
 from user_service.contrib.calendars.sandbox.exceptions import CalendarParseError
 from user_service.contrib.calendars.sandbox.files import MAX_FILE_BYTES, MAX_FILES, looks_like_calendar
 

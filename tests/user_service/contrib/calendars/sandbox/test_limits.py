@@ -15,7 +15,7 @@ from typing import Any
 import pytest
 
 from common.api.limits import MAX_CALENDAR_BYTES
-from tests.support.calendar_files import (
+from tests.support.calendars.calendar_files import (
     CUSTOM_ZONE,
     END,
     NINE,
@@ -26,7 +26,7 @@ from tests.support.calendar_files import (
     minute,
     minutes,
 )
-from tests.support.calendar_reader import sync_file
+from tests.support.calendars.calendar_reader import sync_file
 from user_service.contrib.calendars.models import Calendar
 from user_service.contrib.calendars.sandbox import files, runner
 from user_service.contrib.calendars.sandbox.exceptions import CalendarParseError

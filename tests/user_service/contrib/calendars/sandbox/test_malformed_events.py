@@ -2,7 +2,17 @@
 
 import pytest
 
-from tests.support.calendar_files import ANN, CUSTOM_ZONE, NINE, NINE_IS_BUSY, START, calendar, event, minute, read_busy
+from tests.support.calendars.calendar_files import (
+    ANN,
+    CUSTOM_ZONE,
+    NINE,
+    NINE_IS_BUSY,
+    START,
+    calendar,
+    event,
+    minute,
+    read_busy,
+)
 from user_service.contrib.calendars.sandbox.reduction import extract_calendars
 
 FIVE = "DTSTART;TZID=Europe/Berlin:20270105T100000"  # a Tuesday

@@ -8,8 +8,18 @@ from hypothesis import strategies as st
 
 from common.domain import timezones
 from common.domain.timezones import DAY_MINUTES
-from tests.support.calendar_files import ANN, BERLIN, NINE, NINE_IS_BUSY, START, calendar, event, minute, read_busy
-from tests.support.properties import min_examples
+from tests.support.calendars.calendar_files import (
+    ANN,
+    BERLIN,
+    NINE,
+    NINE_IS_BUSY,
+    START,
+    calendar,
+    event,
+    minute,
+    read_busy,
+)
+from tests.support.scheduling.properties import min_examples
 from user_service.contrib.calendars.sandbox.recurrence import compute_busy_times
 from user_service.contrib.calendars.sandbox.reduction import MAX_EVENTS, extract_calendars
 from user_service.ical.components import serialize

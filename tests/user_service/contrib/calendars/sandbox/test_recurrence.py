@@ -10,9 +10,9 @@ from hypothesis import strategies as st
 
 from common.domain import timezones
 from common.domain.timezones import EPOCH, MINUTE
-from tests.support.calendar_files import ANN, calendar, event
-from tests.support.recurrence_checks import DAYS, UTC_ZONE, assert_busy, covered_minutes, format_value
-from tests.support.reference_model import ZONES, local_time, offset_transitions
+from tests.support.calendars.calendar_files import ANN, calendar, event
+from tests.support.calendars.recurrence_checks import DAYS, UTC_ZONE, assert_busy, covered_minutes, format_value
+from tests.support.scheduling.reference_model import ZONES, local_time, offset_transitions
 from user_service.contrib.calendars.sandbox.recurrence import compute_busy_times
 from user_service.contrib.calendars.sandbox.reduction import extract_calendars
 

@@ -10,9 +10,9 @@ from hypothesis import assume, given
 from hypothesis import strategies as st
 
 from common.domain import timezones
-from tests.support.calendar_files import calendar, event
-from tests.support.recurrence_checks import DAYS, UTC_ZONE, assert_busy, covered_minutes, format_value
-from tests.support.reference_model import ZONES, local_time, offset_transitions
+from tests.support.calendars.calendar_files import calendar, event
+from tests.support.calendars.recurrence_checks import DAYS, UTC_ZONE, assert_busy, covered_minutes, format_value
+from tests.support.scheduling.reference_model import ZONES, local_time, offset_transitions
 
 pytestmark = pytest.mark.long
 

@@ -4,7 +4,7 @@ from datetime import datetime, timedelta
 
 import pytest
 
-from tests.support.calendar_files import calendar, event, read_busy
+from tests.support.calendars.calendar_files import calendar, event, read_busy
 from user_service.contrib.calendars.sandbox.rrules import parse_rrule
 
 

@@ -12,12 +12,12 @@ import pytest
 from cryptography.fernet import Fernet
 from rest_framework.test import APIClient
 
-from tests.support import commands
-from tests.support.calendar_api import CALENDARS, give_consent, put
-from tests.support.calendar_providers import EVENT, PASSWORD, USERNAME, Nextcloud
-from tests.support.oauth_calendars import CLIENT, Google
-from tests.support.servers import ROOT, eventually
-from tests.support.stub_server import StubServer, respond_with
+from tests.support.api.stub_server import StubServer, respond_with
+from tests.support.calendars.calendar_api import CALENDARS, give_consent, put
+from tests.support.calendars.calendar_providers import EVENT, PASSWORD, USERNAME, Nextcloud
+from tests.support.calendars.oauth_calendars import CLIENT, Google
+from tests.support.system import commands
+from tests.support.system.servers import ROOT, eventually
 from user_service.contrib.calendars.sandbox import runner
 from user_service.contrib.calendars.sandbox.exceptions import RetryableSyncError
 

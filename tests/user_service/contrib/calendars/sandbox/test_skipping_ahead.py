@@ -8,7 +8,7 @@ from dateutil.rrule import rrulestr
 from hypothesis import given
 from hypothesis import strategies as st
 
-from tests.support.calendar_files import calendar, event, read_busy
+from tests.support.calendars.calendar_files import calendar, event, read_busy
 from user_service.contrib.calendars.sandbox.rrules import parse_rrule
 
 # Every combination with a day part has occurrences: dateutil would search an empty rule until the year 9999.

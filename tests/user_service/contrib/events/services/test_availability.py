@@ -7,8 +7,8 @@ import pytest
 import time_machine
 
 from common.domain.timezones import EPOCH, MINUTE
-from tests.support.events import TUESDAY_NOON
-from tests.support.problems import assert_problem, get_field_errors
+from tests.support.api.problems import assert_problem, get_field_errors
+from tests.support.meetings.events import TUESDAY_NOON
 from user_service.contrib.events.services import queries
 
 

@@ -11,9 +11,9 @@ import time_machine
 from django.test import Client
 
 from common.domain.timezones import EPOCH, MINUTE
-from tests.support.calendar_files import calendar
-from tests.support.events import CreatedEvent
-from tests.support.pages import read_form
+from tests.support.calendars.calendar_files import calendar
+from tests.support.meetings.events import CreatedEvent
+from tests.support.pages.parsing import read_form
 from user_service.contrib.calendars.models import DAYS_AHEAD
 
 ANN = "ann@example.org"

@@ -5,8 +5,8 @@ from typing import Any
 
 import pytest
 
-from tests.support.events import TUESDAY_NOON
-from tests.support.problems import assert_problem, get_field_errors
+from tests.support.api.problems import assert_problem, get_field_errors
+from tests.support.meetings.events import TUESDAY_NOON
 
 
 def test_guest_responds_without_an_account_and_gets_a_key(api_request: Any, lunch: Any) -> None:

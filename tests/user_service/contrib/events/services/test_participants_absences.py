@@ -8,9 +8,9 @@ import recurring_ical_events
 from django.test import Client
 from icalendar import Calendar
 
-from tests.support.events import ALWAYS, CHOIR, MEETINGS, SERIES, busy_starts
-from tests.support.page_bookings import read_dates
-from tests.support.pages import read_form
+from tests.support.meetings.events import ALWAYS, CHOIR, MEETINGS, SERIES, busy_starts
+from tests.support.pages.page_bookings import read_dates
+from tests.support.pages.parsing import read_form
 from user_service.contrib.meetings.models import Participant
 
 SECOND, THIRD = "Tue 19 Mar", "Tue 2 Apr"

@@ -5,8 +5,8 @@ from typing import Any
 import pytest
 
 from common.domain.week import DAYS
-from tests.support.events import TUESDAY_NOON
-from tests.support.problems import assert_problem
+from tests.support.api.problems import assert_problem
+from tests.support.meetings.events import TUESDAY_NOON
 from user_service.contrib.events.services.participants import add_participant, save_edited_response
 from user_service.contrib.meetings.exceptions import NameTaken
 from user_service.contrib.meetings.models import ResponseInput

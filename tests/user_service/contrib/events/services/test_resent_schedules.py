@@ -5,8 +5,8 @@ from datetime import UTC, datetime
 import pytest
 import time_machine
 
-from tests.support.events import ANN, BEN, MONDAY, hour
-from tests.support.problems import assert_problem
+from tests.support.api.problems import assert_problem
+from tests.support.meetings.events import ANN, BEN, MONDAY, hour
 
 
 def weekly(day, *skipped, **fields):

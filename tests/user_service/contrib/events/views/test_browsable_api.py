@@ -9,9 +9,9 @@ from typing import Any
 
 import pytest
 
-from tests.support.events import CHOIR, SERIES
-from tests.support.pages import BROWSER, read_raw_body
-from tests.support.problems import assert_problem
+from tests.support.api.problems import assert_problem
+from tests.support.meetings.events import CHOIR, SERIES
+from tests.support.pages.parsing import BROWSER, read_raw_body
 
 
 def get_curl_data(api_request: Any, method: str, path: str) -> str:

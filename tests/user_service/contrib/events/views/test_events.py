@@ -8,8 +8,8 @@ import django_redis
 import pytest
 import time_machine
 
-from tests.support.events import LUNCH, TUESDAY_NOON
-from tests.support.problems import assert_problem, get_field_errors
+from tests.support.api.problems import assert_problem, get_field_errors
+from tests.support.meetings.events import LUNCH, TUESDAY_NOON
 
 
 def test_new_event_shows_its_fields_and_the_organizers_key_once(api_request: Any) -> None:

@@ -2,7 +2,7 @@
 
 from rest_framework.test import APIClient
 
-from tests.support.user_requests import EST_ERROR, get_timezone_error
+from tests.support.users.user_requests import EST_ERROR, get_timezone_error
 from user_service.contrib.meetings import store as event_store
 from user_service.contrib.meetings.models import apply_changes
 

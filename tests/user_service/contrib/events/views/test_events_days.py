@@ -10,9 +10,9 @@ import time_machine
 from common.contrib.pages.links import build_subscription_links
 from common.domain.timezones import EPOCH, MINUTE
 from common.domain.week import DAYS
-from tests.support.commands import call as call_command
-from tests.support.events import LUNCH
-from tests.support.problems import get_field_errors
+from tests.support.api.problems import get_field_errors
+from tests.support.meetings.events import LUNCH
+from tests.support.system.commands import call as call_command
 
 FIRST, SECOND = LUNCH["dates"]
 EVENING = {"date": SECOND, "start": "18:00", "end": "20:00"}

@@ -11,7 +11,7 @@ from rest_framework.test import APIClient
 
 from common.contrib.pages.cookies import TIMEZONE_COOKIE
 from common.domain.week import DAYS
-from tests.support.pages import BROWSER
+from tests.support.pages.parsing import BROWSER
 from user_service.contrib.pages.cookies import KEY_COOKIE
 
 Values = st.SearchStrategy[Any]

@@ -8,10 +8,10 @@ from typing import Any
 
 import pytest
 
-from tests.support.caldav_servers import PASSWORD, USERNAME, CalDAVServer, Cyrus, Radicale, SabreDAV, Xandikos
-from tests.support.calendar_providers import calendar, multistatus, response
-from tests.support.calendar_reader import Account, fetch_caldav
-from tests.support.stub_server import Behavior, StubServer, close_connection, closed_port, in_sequence, respond_with
+from tests.support.api.stub_server import Behavior, StubServer, close_connection, closed_port, in_sequence, respond_with
+from tests.support.calendars.caldav_servers import PASSWORD, USERNAME, CalDAVServer, Cyrus, Radicale, SabreDAV, Xandikos
+from tests.support.calendars.calendar_providers import calendar, multistatus, response
+from tests.support.calendars.calendar_reader import Account, fetch_caldav
 from user_service.contrib.calendars import sync
 from user_service.contrib.calendars.sandbox.clients import caldav, http
 from user_service.contrib.calendars.sandbox.clients.http import INVALID_URL, NOT_PUBLIC

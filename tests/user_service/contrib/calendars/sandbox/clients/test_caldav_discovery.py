@@ -2,8 +2,8 @@
 
 import pytest
 
-from tests.support.calendar_providers import multistatus, response
-from tests.support.stub_server import StubServer, closed_port
+from tests.support.api.stub_server import StubServer, closed_port
+from tests.support.calendars.calendar_providers import multistatus, response
 from user_service.contrib.calendars.sandbox.clients.caldav_discovery import Location, discover_locations, list_calendars
 from user_service.contrib.calendars.sandbox.clients.feed import FEED_LIMITS
 from user_service.contrib.calendars.sandbox.clients.http import Fetcher

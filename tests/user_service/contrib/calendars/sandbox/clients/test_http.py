@@ -19,8 +19,7 @@ from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec
 from requests.utils import parse_dict_header
 
-from tests.support.calendar_reader import Fetched, fetch_feed
-from tests.support.stub_server import (
+from tests.support.api.stub_server import (
     Behavior,
     StubServer,
     close_connection,
@@ -29,6 +28,7 @@ from tests.support.stub_server import (
     respond_with,
     send_raw,
 )
+from tests.support.calendars.calendar_reader import Fetched, fetch_feed
 from user_service.contrib.calendars.sandbox import runner
 from user_service.contrib.calendars.sandbox.clients import feed
 from user_service.contrib.calendars.sandbox.clients.error_mapping import MAX_RETRY_AFTER, parse_retry_after

@@ -5,7 +5,7 @@ from typing import Any
 
 import pytest
 
-from tests.support.calendar_providers import (
+from tests.support.calendars.calendar_providers import (
     EVENT,
     PASSWORD,
     USERNAME,
@@ -15,7 +15,7 @@ from tests.support.calendar_providers import (
     Nextcloud,
     Outlook,
 )
-from tests.support.calendar_reader import fetch_caldav, fetch_feed
+from tests.support.calendars.calendar_reader import fetch_caldav, fetch_feed
 from user_service.contrib.calendars.sandbox.exceptions import RetryableSyncError, UserActionRequired
 
 DAYS = {"start": 29_000_000, "end": 31_000_000}

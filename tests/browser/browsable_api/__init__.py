@@ -1,0 +1,1 @@
+"""REST framework's browsable API."""

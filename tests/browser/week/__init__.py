@@ -1,0 +1,1 @@
+"""The pages My week, Holidays and exceptions, and Calendars."""

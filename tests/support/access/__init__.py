@@ -1,0 +1,1 @@
+"""Tokens, the fixtures of the tests with ACCESS=token, and OpenID providers."""

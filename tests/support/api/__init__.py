@@ -1,0 +1,1 @@
+"""Send requests, check responses against the OpenAPI documents, and stub a server."""

@@ -1,0 +1,1 @@
+"""Drive real browsers."""

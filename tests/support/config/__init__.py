@@ -1,0 +1,1 @@
+"""The settings and the environment of the test process."""

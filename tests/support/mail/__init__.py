@@ -1,0 +1,1 @@
+"""Mail servers, and programs that open invitations."""

@@ -1,0 +1,1 @@
+"""Use the pages as a browser without JavaScript does."""

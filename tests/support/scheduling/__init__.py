@@ -1,0 +1,1 @@
+"""Queries, Hypothesis strategies and a simple model for common time and suggestions."""

@@ -1,0 +1,1 @@
+"""Inspect and restore the data in Redis, and make Redis fail."""

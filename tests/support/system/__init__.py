@@ -1,0 +1,1 @@
+"""Run services, commands, containers and earlier releases as real processes."""

@@ -1,0 +1,1 @@
+"""Sample users, and files to import them from."""

@@ -1,0 +1,3 @@
+"""These tests run with ACCESS=token."""
+
+from tests.support.access.fixtures import *

@@ -1,0 +1,1 @@
+"""Tests of the commands import_users and export_users."""

@@ -1,0 +1,1 @@
+"""Tests of the commands that list meetings and their conflicts."""

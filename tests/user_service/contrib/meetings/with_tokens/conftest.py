@@ -1,0 +1,4 @@
+"""These tests run with ACCESS=token."""
+
+from tests.support.access.fixtures import *
+from tests.support.meetings.fixtures import *

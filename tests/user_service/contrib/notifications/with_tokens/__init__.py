@@ -1,0 +1,1 @@
+"""Emails to users who are logged in."""

@@ -1,0 +1,41 @@
+"""Removing one's own response does what its confirmation says."""
+
+from tests.support.access.tokens import BOB
+from tests.support.pages.page_polls import AFTER_MEETING, BEN, SLOT, Poll, open_browser, press, read_text
+from user_service.contrib.meetings import store
+
+
+def test_confirmation_names_who_declines_a_running_series(api_request, ann, time_machine):
+    poll, browser = Poll(api_request, ann, weekdays=["monday"]), open_browser(BEN)
+    poll.schedule(repeat="weekly", until="2030-01-21")
+    time_machine.move_to(AFTER_MEETING)
+
+    confirmation = press(browser, browser.get(poll.path), "Decline series")
+
+    assert "The organizer will see that Ben can’t come." in read_text(confirmation)
+    assert "I can come after all" in read_text(press(browser, confirmation, "Decline series"))
+
+
+def test_response_is_deleted_after_the_meeting(api_request, ann, time_machine):
+    poll = Poll(api_request, ann)
+    poll.respond("Ann", poll.key)
+    poll.schedule()
+    time_machine.move_to(AFTER_MEETING)
+
+    for browser in (open_browser(BEN), open_browser(poll.key)):
+        confirmation = press(browser, browser.get(poll.path), "Remove my answer")
+        assert "Your answer is deleted, and can’t be brought back." in read_text(confirmation)
+        press(browser, confirmation, "Remove my answer")
+
+    assert list(poll.stored.participants) == ["cleo"]
+    assert poll.stored.event.decline_records == poll.stored.event.withdrawn_names == ()
+
+
+def test_leaving_a_booking_that_is_over_is_a_decline(api_request, ann, bob, create_token, time_machine):
+    url = f"/event/book?attendees={BOB}&start={SLOT['start']}&end={SLOT['end']}"
+    event_id = open_browser(token=ann).post(url, {"key": "f" * 24})["Location"].removeprefix("/event/")
+    time_machine.move_to(AFTER_MEETING)
+
+    api_request("DELETE", f"/events/{event_id}/people/Bob", create_token(BOB))
+
+    assert list(store.get(event_id).declined_participants) == ["bob"]

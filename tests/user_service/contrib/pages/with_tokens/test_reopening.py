@@ -1,0 +1,89 @@
+"""What the organizer and her guests are told when a poll is reopened or gets another time."""
+
+import pytest
+
+from tests.support.pages.page_polls import (
+    AFTER_DEADLINE,
+    AFTER_MEETING,
+    BEN,
+    CLEO,
+    DEADLINE,
+    Poll,
+    open_browser,
+    press,
+    read_text,
+)
+
+CANCEL, RESCHEDULE = {"drop": "1"}, {"begin": "2030-01-07T11:00", "timezone": "UTC"}
+CLOSED = [({"closes_at": DEADLINE}, AFTER_DEADLINE), ({}, AFTER_MEETING)]
+
+
+@pytest.mark.parametrize(
+    ("form", "button", "consequence", "declined"),
+    [
+        (CANCEL, "Cancel it", "email subscription will be deleted. Send them the poll’s link.", []),
+        (RESCHEDULE, "Change it", "still count as declined. Let them know the new time.", ["ben"]),
+    ],
+)
+def test_confirmation_names_who_will_not_hear_of_the_change(api_request, ann, form, button, consequence, declined):
+    poll, browser = Poll(api_request, ann), open_browser(token=ann)
+    poll.schedule()
+    assert "declined" not in read_text(browser.post(f"{poll.path}/slot", form))
+    poll.decline("Ben", BEN)
+    poll.decline("Cleo", CLEO)
+    open_browser(CLEO).post(f"{poll.path}/people", {"rejoin": "Cleo"})
+
+    confirmation = browser.post(f"{poll.path}/slot", form | {"sure": "agree"})
+
+    text = confirmation.context["confirmation"].warning
+    assert "Ben has declined, and won’t get an email." in text
+    assert consequence in text
+    assert "Cleo" not in text
+    assert press(browser, confirmation, button).redirect_chain
+    assert (list(poll.stored.participants), list(poll.stored.declined_participants)) == (["cleo"], declined)
+
+
+@pytest.mark.parametrize("form", [CANCEL, RESCHEDULE])
+@pytest.mark.parametrize("language", ["en", "de", "es", "fr"])
+def test_confirmation_has_every_declined_name_as_text(api_request, ann, form, language):
+    poll = Poll(api_request, ann)
+    names = ["100% Dan", "%(time)s", "<b>Eve", *(f"Guest {number}" for number in range(7))]
+    for name in names:
+        poll.respond(name, BEN)
+    poll.schedule()
+    for name in names:
+        poll.decline(name, BEN)
+
+    page = open_browser(poll.key).post(f"{poll.path}/slot", form, headers={"Accept-Language": language})
+
+    assert [name for name in names if name not in read_text(page)] == []
+
+
+@pytest.mark.parametrize(("fields", "now"), [({}, AFTER_DEADLINE), *CLOSED])
+def test_reopening_and_a_dead_link_promise_a_response_only_if_one_is_possible(
+    api_request, ann, time_machine, fields, now
+):
+    poll, is_open = Poll(api_request, ann, **fields), (fields, now) not in CLOSED
+    poll.schedule()
+    poll.decline("Ben", BEN)
+    time_machine.move_to(now)
+    organizer, ben = open_browser(poll.key), open_browser()
+
+    confirmation = organizer.post(f"{poll.path}/slot", CANCEL)
+    press(organizer, confirmation, "Cancel it")
+    advice = read_text(ben.post(f"{poll.path}/key", {"key": BEN}))
+
+    assert ("When can you come?" in read_text(ben.get(poll.path))) == is_open
+    assert ("people can answer again" in read_text(confirmation)) == is_open
+    assert ("“Edit poll”" in read_text(confirmation)) != is_open
+    assert ("Otherwise, answer again." if is_open else "Contact the organizer.") in advice
+
+
+def test_dead_link_of_a_scheduled_poll_advises_no_response(api_request, ann):
+    poll = Poll(api_request, ann)
+    poll.schedule()
+    poll.call("POST", "/people/Ben/key")
+
+    page = open_browser().post(f"{poll.path}/key", {"key": BEN})
+
+    assert "This personal link no longer works. Contact the organizer." in read_text(page)

@@ -1,0 +1,1 @@
+"""Tests with ACCESS=token that span all optional apps."""
