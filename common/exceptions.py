@@ -141,6 +141,18 @@ class WrappedAPIError(BadRequest):
         self.error = error
 
 
+class UnreadableBody:
+    """Replaces a request body that could not be read. Reading it raises WrappedAPIError."""
+
+    def __init__(self, error: APIException) -> None:
+        self._error = error
+
+    def read(self, size: int = -1) -> bytes:
+        raise WrappedAPIError(self._error)
+
+    readline = read
+
+
 def format_names(names: Sequence[str]) -> str:
     """Return the first MAX_NAMES_SHOWN names and the number of the others, such as `a, b, c, d, e and 2 more`."""
     text = ", ".join(names[:MAX_NAMES_SHOWN])

@@ -1,26 +1,13 @@
 """The body of a request, before any parser has read it."""
 
 from django.http import HttpRequest
-from rest_framework.exceptions import APIException
+from rest_framework.parsers import MultiPartParser
 from rest_framework.request import Request
 
 from common.api.limits import MAX_ECHOED_BYTES
-from common.exceptions import WrappedAPIError
+from common.exceptions import UnreadableBody
 
 METHODS_WITH_BODY = ("POST", "PUT", "PATCH")
-_MULTIPART = "multipart/form-data"  # importing MultiPartParser needs the settings, which wsgi.py has yet to select
-
-
-class UnreadableBody:
-    """Replaces a request body that could not be read. Reading it raises WrappedAPIError."""
-
-    def __init__(self, error: APIException) -> None:
-        self._error = error
-
-    def read(self, size: int = -1) -> bytes:
-        raise WrappedAPIError(self._error)
-
-    readline = read
 
 
 def get_body_length(request: HttpRequest) -> int:
@@ -34,6 +21,6 @@ def read_raw_text(request: Request) -> str:
     """
     if isinstance(request.META.get("wsgi.input"), UnreadableBody):
         return ""  # only the first read raises its error, so leave that to the parser
-    if request.content_type.startswith(_MULTIPART) or get_body_length(request) > MAX_ECHOED_BYTES:
+    if request.content_type.startswith(MultiPartParser.media_type) or get_body_length(request) > MAX_ECHOED_BYTES:
         return ""
     return request.body.decode(errors="replace")

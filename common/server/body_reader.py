@@ -12,9 +12,8 @@ from gunicorn.http.errors import ParseException
 from rest_framework.exceptions import APIException, ParseError
 
 from common.api.limits import MAX_BODY_BYTES, MAX_CALENDAR_BYTES
-from common.api.raw_body import UnreadableBody
 from common.domain.yielding import yield_often
-from common.exceptions import APIProblem, BodyTooLarge, Overloaded
+from common.exceptions import APIProblem, BodyTooLarge, Overloaded, UnreadableBody
 from common.server.lingering_close import close_after
 
 Environ = dict[str, Any]
