@@ -54,7 +54,7 @@ _PROBLEM_SCHEMA = {
         },
         "slot": {
             "type": "object",
-            "description": "The scheduled time of an event, if that is why it accepts no responses.",
+            "description": "The scheduled time of an event, if that is why it accepts no answers.",
             "required": ["start", "end"],
             "properties": {name: {"type": "string", "format": "date-time"} for name in ("start", "end")},
         },

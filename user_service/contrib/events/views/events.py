@@ -71,7 +71,7 @@ class EventCreateView(EventBaseView):
 
 @with_etag(EVENT_ID_PARAMETER)
 class EventDetailView(OrganizerView):
-    """Read, update and delete one event. To respond to it, append /people/NAME to this URL."""
+    """Read, update and delete one event. To answer it, append /people/NAME to this URL."""
 
     name = "Event"
     query_serializer_class = EventQuerySerializer
@@ -101,7 +101,7 @@ class EventDetailView(OrganizerView):
     def patch(self, request: Request, event_id: str) -> Response:
         """Update an event.
 
-        Needs the organizer's key. Responses are kept, even if the dates change.
+        Needs the organizer's key. Answers are kept, even if the dates change.
         """
         credentials = get_credentials(request)
 
@@ -116,7 +116,7 @@ class EventDetailView(OrganizerView):
 
     @extend_schema(operation_id="delete_event", responses=no_content("The event is deleted."))
     def delete(self, request: Request, event_id: str) -> Response:
-        """Delete an event with all responses.
+        """Delete an event with all answers.
 
         Needs the organizer's key.
         """
@@ -150,7 +150,7 @@ class EventChangesView(EventBaseView):
 
     @extend_schema(operation_id="find_changed_events", responses=ChangedRevisionsSerializer)
     def post(self, request: Request) -> Response:
-        """Find out which of up to 1,000 events have changed, for example by a new response or a scheduled time.
+        """Find out which of up to 1,000 events have changed, for example by a new answer or a scheduled time.
 
         Send the revision that you last received for each event, or 0 at first. Only events with a different revision
         are returned. Null means that the event no longer exists.

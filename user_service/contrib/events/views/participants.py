@@ -41,7 +41,7 @@ _NAME_PARAMETER = path_parameter(
 
 @with_etag(EVENT_ID_PARAMETER, _NAME_PARAMETER)
 class ParticipantView(EventBaseView):
-    """Read, save and delete the response of one participant."""
+    """Read, save and delete the answer of one participant."""
 
     name = "Person"
     serializer_class = ResponseInputSerializer
@@ -59,7 +59,7 @@ class ParticipantView(EventBaseView):
 
     @extend_schema(operation_id="read_answer", responses=ParticipantSerializer)
     def get(self, request: Request, event_id: str, name: str) -> Response:
-        """Read the response of a participant.
+        """Read the answer of a participant.
 
         Needs the participant's or the organizer's key.
         """
@@ -70,10 +70,10 @@ class ParticipantView(EventBaseView):
 
     @extend_schema(operation_id="save_answer", responses={200: ParticipantSerializer, 201: ParticipantSerializer})
     def put(self, request: Request, event_id: str, name: str) -> Response:
-        """Save the response of a participant.
+        """Save the answer of a participant.
 
         A new name gets a key of its own, also if the organizer adds it. An existing name needs its key or the
-        organizer's. Only a user's own token, or `users:write`, changes the hours of their response. To retry a request
+        organizer's. Only a user's own token, or `users:write`, changes the hours of their answer. To retry a request
         safely, generate a key and send it from the start: 24 characters of 0-9 and a-z without i, l, o and u.
         """
         credentials = get_credentials(request)

@@ -55,7 +55,7 @@ class ScheduleView(OrganizerView):
     def put(self, request: Request, event_id: str) -> Response:
         """Schedule an event.
 
-        Needs the organizer's key. The event then accepts no more responses, and participants who are users are busy at
+        Needs the organizer's key. The event then accepts no more answers, and participants who are users are busy at
         this time in all other events and queries. `repeat` schedules a series. The response is a 409 if a user whom the
         poll needs is not free, or a participant whom `if_free` covers. Their names are in `people`.
 
@@ -76,7 +76,7 @@ class ScheduleView(OrganizerView):
     def delete(self, request: Request, event_id: str) -> Response:
         """Remove the scheduled time.
 
-        Needs the organizer's key. The event accepts responses again.
+        Needs the organizer's key. The event accepts answers again.
 
         For a meeting that was booked in the browser, or one of its moved dates, the response is a 409. Cancel it with
         `DELETE /events/{event_id}` instead.

@@ -26,7 +26,7 @@ class Command(ServiceCommand):
     """Like DELETE /events/{id} and DELETE /bookings/{id}, without a key or a token."""
 
     help = (
-        "Delete a poll or a booking with all responses. Its time becomes free, and everyone who was invited by email\n"
+        "Delete a poll or a booking with all answers. Its time becomes free, and everyone who was invited by email\n"
         "gets a cancellation. On a terminal, it prompts for confirmation.\n\n"
         "With the id or the link that list_meetings shows for a moved date, cancel only that date of its series.\n\n"
         "For a meeting that its organizer has canceled, delete the title and the time that its link still shows.\n\n"
