@@ -43,7 +43,7 @@ class NoResponses(APIProblem):
 
     status_code = HTTPStatus.NOT_FOUND
     default_code = "no-answers"
-    default_detail = "This event has no responses yet."
+    default_detail = "This event has no answers yet."
 
 
 class EventClosed(Conflict):

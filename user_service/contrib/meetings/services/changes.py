@@ -167,5 +167,5 @@ def _format_not_free(aggregate: EventAggregate, names: Sequence[str]) -> str:
         when = "on some dates of the series" if aggregate.event.series else "at this time"
         sentences.append(f"{format_names(busy)} {'is' if len(busy) == 1 else 'are'} not free {when}.")
     if unknown:
-        sentences.append(f"Nobody has responded as {format_names(unknown)}. Check the names in if_free.")
+        sentences.append(f"Nobody has answered as {format_names(unknown)}. Check the names in if_free.")
     return " ".join(sentences)

@@ -51,9 +51,7 @@ def test_hours_are_those_of_the_event_in_its_time_zone(api_request: Any, create_
 def test_event_without_responses_returns_404(api_request: Any, lunch: Any) -> None:
     body = {"event": lunch.path.rpartition("/")[2]}
 
-    assert_problem(
-        api_request("POST", "/events/query", body), 404, "This event has no responses yet.", code="no-answers"
-    )
+    assert_problem(api_request("POST", "/events/query", body), 404, "This event has no answers yet.", code="no-answers")
 
 
 @pytest.mark.parametrize(

@@ -46,8 +46,8 @@ def test_event_is_scheduled_if_the_participants_are_free(
 @pytest.mark.parametrize(
     ("names", "detail"),
     [
-        (["Benn"], "Nobody has responded as Benn. Check the names in if_free."),
-        (["Benn", "BEN"], "BEN is not free at this time. Nobody has responded as Benn. Check the names in if_free."),
+        (["Benn"], "Nobody has answered as Benn. Check the names in if_free."),
+        (["Benn", "BEN"], "BEN is not free at this time. Nobody has answered as Benn. Check the names in if_free."),
         (["cleo"], "cleo is not free at this time."),
     ],
 )
