@@ -151,8 +151,8 @@ RELAY_AUTH_SETTINGS = {
 }
 
 API_CONVENTIONS = """\
-Errors are `application/problem+json` (RFC 9457). Unknown parameters and fields are errors, but an unknown
-parameter can be ignored if `Accept` prefers HTML.
+Errors are `application/problem+json` (RFC 9457). Unknown parameters and fields are errors. Only `/health` and
+`/health/live` ignore unknown parameters.
 Every response has an `X-Request-ID`, which is yours if you sent one. All services write it to their logs.
 """
 SPECTACULAR_SETTINGS = {

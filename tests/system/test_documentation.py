@@ -10,6 +10,7 @@ from pathlib import Path
 
 import pytest
 import redis
+import requests
 
 from compose.launcher.config import REDIS, REDIS_PORT, SERVICES, env_name
 from tests.support.config.environment import SETTINGS_PAGE
@@ -164,6 +165,19 @@ def find_mentions(text: str) -> list[tuple[str, str]]:
         *((path, anchor or to_anchor(heading)) for heading, path, anchor in paths),
         *((f"common/manual/{name}.md", anchor) for name, anchor in urls),
     ]
+
+
+@pytest.mark.parametrize("accept", ["application/json", "text/html"])
+@pytest.mark.parametrize("service", SERVICES)
+def test_openapi_names_the_endpoints_that_ignore_unknown_parameters(system: System, service: str, accept: str) -> None:
+    url = system.urls[service]
+    document = requests.get(f"{url}/schema?format=json", timeout=30).json()
+    paths = [path for path, operations in document["paths"].items() if "get" in operations and "{" not in path]
+
+    responses = {path: requests.get(f"{url}{path}?typo=1", headers={"Accept": accept}, timeout=30) for path in paths}
+
+    ignoring = {path for path, response in responses.items() if "Unknown " not in response.text}
+    assert ignoring == set(re.findall(r"`(/[\w/]+)`", document["info"]["description"])) == {"/health", "/health/live"}
 
 
 def test_modules_that_the_contributors_guide_names_exist() -> None:
