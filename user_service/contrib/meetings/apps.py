@@ -15,7 +15,7 @@ class MeetingsConfig(AppConfig):
         from user_service.contrib.lib import worker  # noqa: PLC0415  needs the settings
         from user_service.contrib.meetings import tasks  # noqa: PLC0415  needs the settings
         from user_service.contrib.meetings.services import user_changes  # noqa: PLC0415  needs the settings
-        from user_service.contrib.meetings.upgrades import poll_index, reservations  # noqa: PLC0415  needs the settings
+        from user_service.contrib.meetings.upgrades import poll_index  # noqa: PLC0415  needs the settings
 
         signals.user_deleting.connect(user_changes.delete_poll_index)
         signals.deletion_scan_requested.connect(user_changes.remove_from_all_events)
@@ -26,4 +26,3 @@ class MeetingsConfig(AppConfig):
         worker.repair_started.connect(tasks.apply_timezone_rules)
         worker.repair_started.connect(poll_index.index_responses)
         worker.repair_due.connect(tasks.release_orphaned)
-        worker.repair_due.connect(reservations.recheck_moved_dates)

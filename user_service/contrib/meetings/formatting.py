@@ -93,19 +93,13 @@ def get_upcoming_dates(event: Event, tz: ZoneInfo, now: datetime) -> list[Series
     ]
 
 
-def get_moved_starts(event: Event) -> dict[date, int]:
-    """Return the new start of each date of a series that takes place at another time, even as a detached date."""
-    starts = {day: detached.start for day, detached in event.detached_dates.items()}
-    return starts | {day: moved.slot[0] for day, moved in event.moved_dates.items()}
-
-
 def format_series_exceptions(event: Event, tz: ZoneInfo, now: datetime, omitted: Collection[str] = ()) -> list[str]:
     """Return a line for the skipped dates, and one for each date that was moved or has another local time in `tz`.
 
     `omitted` has the ISO dates that the reader sees anyway. The lines do not say that those are skipped or moved.
     """
     lines = []
-    moved_starts = get_moved_starts(event)
+    moved_starts = {day: moved.slot[0] for day, moved in event.moved_dates.items()}
     dates = {
         date.fromisoformat(day.value): day for day in get_upcoming_dates(event, tz, now) if day.value not in omitted
     }
@@ -124,7 +118,7 @@ def format_series_exceptions(event: Event, tz: ZoneInfo, now: datetime, omitted:
 def format_move(event: Event, day: date, tz: ZoneInfo) -> str:
     """Return where a moved date has gone, such as `Mon 14 Jan has moved to Tue 15 Jan, 09:00`."""
     old_start, _ = event.all_occurrences[day]
-    old, new = to_local(old_start, tz), to_local(get_moved_starts(event)[day], tz)
+    old, new = to_local(old_start, tz), to_local(event.moved_dates[day].slot[0], tz)
     return gettext("%(day)s has moved to %(time)s") % {"day": format_day(old), "time": format_other_time(new, old)}
 
 

@@ -131,7 +131,7 @@ def restore_date(event_id: str, day: date, credentials: Credentials, *, despite_
     """
 
     def edit(aggregate: EventAggregate) -> EventAggregate:
-        if day in aggregate.event.moved_dates or day in aggregate.event.detached_dates:
+        if day in aggregate.event.moved_dates:
             raise Conflict(gettext("This date was moved. To restore it, cancel the moved meeting first."))
         return _build_with_schedule(aggregate, change_rules.with_restored_date(aggregate.event, day), credentials)
 

@@ -31,9 +31,7 @@ from user_service.contrib.meetings.models.meeting import Meeting, Recurrence, co
 from user_service.contrib.meetings.models.origins import (
     DEFAULT_DURATION,
     ApiBooking,
-    DetachedDate,
     Origin,
-    OriginalDate,
     PageBooking,
     Poll,
 )
@@ -56,7 +54,6 @@ __all__ = [
     "WEEKDAY_EVENT_RETENTION",
     "ApiBooking",
     "CanceledMeeting",
-    "DetachedDate",
     "Event",
     "EventAggregate",
     "EventChanges",
@@ -67,7 +64,6 @@ __all__ = [
     "Meeting",
     "MovedDate",
     "Origin",
-    "OriginalDate",
     "Owner",
     "PageBooking",
     "Participant",

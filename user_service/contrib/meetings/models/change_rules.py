@@ -15,7 +15,7 @@ from dataclasses import replace
 from datetime import date, datetime, timedelta
 from enum import Enum, auto
 from functools import cache, partial
-from typing import NamedTuple, TypeVar
+from typing import NamedTuple
 
 from common.domain.intervals import Intervals, clip, intersect, merge, subtract, widen
 from common.domain.recurrence import (
@@ -34,8 +34,6 @@ from user_service.contrib.meetings.models.reopening import reopen, with_declined
 from user_service.contrib.meetings.models.times import Slot, move_slot
 
 _MAX_MEETING_SHIFT = timedelta(weeks=2)  # of a monthly meeting, if its series moves to an adjacent weekday
-
-_Value = TypeVar("_Value")
 
 
 class IfBusy(Enum):
@@ -194,8 +192,7 @@ def reschedule(
         return reopen(old, event)
 
     carry_absences = _build_absence_carrier(old.event, event)
-    detached_dates = _carry_to_skipped_dates(old.event, event, old.event.detached_dates)
-    new = old.with_event(event.with_detached_dates(detached_dates)).map_participants(carry_absences)
+    new = old.with_event(event).map_participants(carry_absences)
     has_moved = not intersect(list(old.event.all_occurrences.values()), event.regular.meetings)
     for key, participant in new.participants.items():
         has_declined_only_meeting = bool(participant.absences) and event.series is None
@@ -245,7 +242,7 @@ def carry_skipped_dates(old: Event, new: Event, *, keeps_first_date: bool = Fals
     days.update(day for skipped_date in old.series.skipped for day in _get_counterparts(old, new, skipped_date))
     if keeps_first_date:
         days.discard(new_first)
-    for moved_date in (*old.moved_dates, *old.detached_dates):
+    for moved_date in old.moved_dates:
         days.update(_get_counterparts(old, new, moved_date))
     remaining = replace(new, series=Series(new.series.repeat, new.series.until)).without_dates(days)
     return remaining if remaining.slot else new
@@ -275,11 +272,11 @@ def carry_moved_dates(old: Event, new: Event, now: datetime) -> Event:
     now_minute, occurrences = to_epoch_minutes(now), new.all_occurrences
     omitted = [day for day, (_, end) in occurrences.items() if end > now_minute and day not in new.occurrences]
     last_omitted = max(set(omitted) - set(new.skipped_dates), default=date.min)
-    moved_dates = [
-        moved._replace(day=day)
-        for day, moved in _carry_to_skipped_dates(old, new, old.moved_dates).items()
-        if day in occurrences and day > last_omitted
-    ]
+    carried = {}
+    for old_date, moved in old.moved_dates.items():
+        if days := [day for day in _get_counterparts(old, new, old_date) if day in new.skipped_dates]:
+            carried[days[0]] = moved._replace(day=days[0])
+    moved_dates = [moved for day, moved in carried.items() if day in occurrences and day > last_omitted]
     new = replace(new, series=new.series._replace(moved=tuple(sorted(moved_dates))))
     for moved in moved_dates:
         if moved.slot == occurrences[moved.day]:  # the series now has that time itself
@@ -500,15 +497,6 @@ def _carry_declined_date(old: Event, new: Event, day: date) -> list[date]:
     declined_slot = _get_slot_on(old, day)
     slots = {other: _get_slot_on(new, other) for other in (day - DAY, day, day + DAY, *counterparts, *just_moved)}
     return [other for other, slot in slots.items() if slot and declined_slot and clip([slot], *declined_slot)]
-
-
-def _carry_to_skipped_dates(old: Event, new: Event, values: Mapping[date, _Value]) -> dict[date, _Value]:
-    """Give each value to the date that `new` skips in place of its old date. Omit it if there is none."""
-    carried = {}
-    for old_date, value in values.items():
-        if days := [day for day in _get_counterparts(old, new, old_date) if day in new.skipped_dates]:
-            carried[days[0]] = value
-    return carried
 
 
 def _with_date_at(event: Event, day: date, slot: Slot) -> Event:

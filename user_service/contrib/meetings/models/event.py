@@ -32,15 +32,7 @@ from zoneinfo import ZoneInfo
 from common.domain import timezones
 from common.domain.recurrence import iter_series_dates, iter_series_starts
 from common.domain.timezones import from_local, get_day_bounds, to_epoch_minutes, to_local
-from user_service.contrib.meetings.models.origins import (
-    ApiBooking,
-    DetachedDate,
-    Origin,
-    OriginalDate,
-    PageBooking,
-    Poll,
-    Rules,
-)
+from user_service.contrib.meetings.models.origins import ApiBooking, Origin, PageBooking, Poll, Rules
 from user_service.contrib.meetings.models.participant import Participant
 from user_service.contrib.meetings.models.times import Slot, move_slot
 
@@ -162,7 +154,7 @@ class Event:
         shifts: The last change of the time zone's rules, by which to recognize a meeting in older reservations and
             emails. See `local_times.py`.
         has_unsaved_shift: The rules have changed since the event was saved, and give it other times.
-        unknown_fields: Fields that a later release stored. They are written back, and never shown.
+        unknown_fields: Fields that another release stored. They are written back, and never shown.
     """
 
     id: str
@@ -239,14 +231,6 @@ class Event:
     def organizer_subscribers(self) -> Mapping[str, str]:
         """The `subscribers` who are organizers. Those of an API booking are its invitees."""
         return self.subscribers if self.rules.has_organizer else {}
-
-    @property
-    def detached_dates(self) -> Mapping[date, DetachedDate]:
-        return self.page_booking.detached_dates if self.page_booking else {}
-
-    @property
-    def original_date(self) -> OriginalDate | None:
-        return self.page_booking.original_date if self.page_booking else None
 
     @property
     def is_all_day(self) -> bool:
@@ -336,14 +320,6 @@ class Event:
         """The event without its moved dates, which is what a recurrence rule can describe."""
         return self.without_dates(self.moved_dates)
 
-    @property
-    def original_slot(self) -> Slot | None:
-        """The time that a detached date had in its series, unless it has that time again."""
-        original = self.original_date
-        if original is None or (original.start, original.end) == self.slot:
-            return None
-        return original.start, original.end
-
     def get_poll(self) -> Poll:
         """Return the `poll` of an event that has to be one, for example because it is not scheduled."""
         assert self.poll, "a booking proposes no hours"
@@ -363,11 +339,6 @@ class Event:
         """Like `upcoming_meetings`, but without one that is in progress."""
         now_minute = to_epoch_minutes(now)
         return [(start, end) for start, end in self.meetings if start > now_minute]
-
-    def has_upcoming_dates(self, now: datetime) -> bool:
-        """Return whether a meeting is still ahead, or one of the `detached_dates`."""
-        has_detached_date = any(detached.start > to_epoch_minutes(now) for detached in self.detached_dates.values())
-        return has_detached_date or bool(self.upcoming_meetings(now))
 
     def next_meeting(self, now: datetime) -> Slot | None:
         """Return the first meeting that has not ended, or else the last one. None if the event is not scheduled."""
@@ -403,11 +374,6 @@ class Event:
     def with_required_names(self, names: Iterable[str]) -> Self:
         """Return the event with these required participants. A booking has none."""
         return replace(self, origin=replace(self.poll, required_names=tuple(sorted(names)))) if self.poll else self
-
-    def with_detached_dates(self, detached_dates: Mapping[date, DetachedDate]) -> Self:
-        """Return the event with these detached dates. Only a page booking has any."""
-        booking = self.page_booking
-        return replace(self, origin=replace(booking, detached_dates=detached_dates)) if booking else self
 
     def is_only_regular_date(self, day: date) -> bool:
         """Return whether all other dates are skipped or moved. A series needs one such date, which is its `slot`."""
@@ -454,7 +420,7 @@ class Event:
 
     def as_single_meeting(self, slot: Slot) -> Self:
         """Return one meeting of a series as if it did not repeat. That is for showing it, and is never saved."""
-        return replace(self, slot=slot, series=None).with_detached_dates({})
+        return replace(self, slot=slot, series=None)
 
     def as_moved_meeting(self, moved: MovedDate) -> Self:
         """Like `as_single_meeting`, but its id is the reference by which the API and commands address this date."""

@@ -4,7 +4,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from datetime import date, datetime
 from math import ceil
-from typing import ClassVar, NamedTuple
+from typing import ClassVar
 from zoneinfo import ZoneInfo
 
 from common.domain import week
@@ -134,29 +134,12 @@ class Poll(_Origin):
         return _to_minute(first_day, start_quarter, self.tz), _to_minute(last_day, end_quarter, self.tz)
 
 
-class DetachedDate(NamedTuple):
-    """The meeting that release 1.8 has made of a moved date. Stored as a JSON array. See `upgrades`."""
-
-    meeting_id: str
-    start: int
-
-
-class OriginalDate(NamedTuple):
-    """The series of a `DetachedDate`, and its time there. Stored as a JSON array."""
-
-    series_id: str
-    start: int
-    end: int
-
-
 @dataclass(frozen=True, slots=True, kw_only=True)
 class PageBooking(_Origin):
     """Booked in the browser, for a time at which the participants were free. Only this kind can have moved dates.
 
     Attributes:
         buffer: Minutes that must be free before and after each meeting.
-        detached_dates: The skipped dates of a series that have become meetings of their own.
-        original_date: For such a meeting, where it came from. That series may no longer exist.
     """
 
     rules: ClassVar[Rules] = Rules(
@@ -170,8 +153,6 @@ class PageBooking(_Origin):
     )
 
     buffer: int = 0
-    detached_dates: Mapping[date, DetachedDate] = field(default_factory=dict)
-    original_date: OriginalDate | None = None
 
     def to_poll(self, slot: Slot) -> Poll:
         """Return the poll about just this time. The link reveals the participants' availability in its hours."""

@@ -13,12 +13,10 @@ import orjson
 from user_service.contrib.meetings.identifiers import BOOKING_ID_PREFIX
 from user_service.contrib.meetings.models import (
     ApiBooking,
-    DetachedDate,
     Event,
     FormerEmail,
     MovedDate,
     Origin,
-    OriginalDate,
     PageBooking,
     Participant,
     PastSchedule,
@@ -68,13 +66,13 @@ EVENT_KEYS = {
     "shown_in": "invitation_timezone",
     "booked_by": "booked_by_id",
     "former_emails": "former_emails",
-    "moved": "detached_dates",
-    "moved_from": "original_date",
 }
 _LOCAL_TIMES_KEY = "local"
 _MOVED_DATES_KEY = "moved_to"
-# A moved date is also stored as a detached date with this meeting id. A move counts only while that entry exists:
-# 1.8 drops it when it changes the series, which the move might no longer fit.
+# A moved date also has an entry under this key, with `_NO_MEETING` and its start. Without it, a move is void.
+# Entries with the id of a meeting are links that release 1.8 wrote. They are kept in `unknown_fields`, and never read.
+_MOVE_MARKS_KEY = "moved"
+_SERIES_LINK_KEY = "moved_from"  # the link back from such a meeting
 _NO_MEETING = "none"
 
 _Part = Event | Origin
@@ -90,14 +88,15 @@ def encode_event(event: Event) -> bytes:
     data["series"] = event.series[:3] if event.series else None
     data["earlier"] = tuple(tuple(schedule) for schedule in event.past_schedules)
     data["former_emails"] = tuple(map(tuple, event.former_emails))
-    data["moved"] = {day.isoformat(): tuple(detached) for day, detached in event.detached_dates.items()}
-    data["moved"] |= {day.isoformat(): (_NO_MEETING, moved.slot[0]) for day, moved in event.moved_dates.items()}
+    unknown_fields = dict(event.unknown_fields)
+    marks = {day.isoformat(): (_NO_MEETING, moved.slot[0]) for day, moved in event.moved_dates.items()}
+    data[_MOVE_MARKS_KEY] = unknown_fields.pop(_MOVE_MARKS_KEY, {}) | marks
+    data[_SERIES_LINK_KEY] = unknown_fields.pop(_SERIES_LINK_KEY, None)  # in its stored position
     data[_MOVED_DATES_KEY] = tuple(map(tuple, event.moved_dates.values()))
-    data["moved_from"] = tuple(event.original_date or ())
     data["declined"] = tuple(orjson.Fragment(participant.encode()) for participant in event.decline_records)
     data[_LOCAL_TIMES_KEY] = _encode_local_times(event)
     non_empty = {key: value for key, value in data.items() if value not in (None, (), {})}
-    return orjson.dumps(event.unknown_fields | non_empty)
+    return orjson.dumps(unknown_fields | non_empty)
 
 
 def add_local_times(event: Event, raw: bytes) -> bytes:
@@ -127,13 +126,12 @@ def decode_event(event_id: str, raw: bytes) -> Event:
         Participant.decode(orjson.dumps(stored)) for stored in values.get("decline_records", ())
     )
     values["former_emails"] = tuple(map(FormerEmail._make, values.get("former_emails", ())))
-    if "original_date" in values:
-        values["original_date"] = OriginalDate(*values["original_date"])
-    entries = {date.fromisoformat(day): DetachedDate(*each) for day, each in values.get("detached_dates", {}).items()}
-    values["detached_dates"] = {day: each for day, each in entries.items() if each.meeting_id != _NO_MEETING}
+    marks = data.pop(_MOVE_MARKS_KEY, {})
+    if links := {day: mark for day, mark in marks.items() if mark[0] != _NO_MEETING}:
+        data[_MOVE_MARKS_KEY] = links
     stored_moves = data.pop(_MOVED_DATES_KEY, ())
     if "series" in values:
-        marked_days = entries.keys() - values["detached_dates"].keys()
+        marked_days = set(map(date.fromisoformat, marks.keys() - links.keys()))
         values["series"] = _decode_series(values["series"], stored_moves, marked_days)
     local_times = data.pop(_LOCAL_TIMES_KEY, None)
     event = Event(id=event_id, origin=_decode_origin(event_id, values), unknown_fields=data, **_select(Event, values))

@@ -10,11 +10,7 @@ from common.exceptions import UnknownEvent
 from user_service.contrib.meetings.models import Event, EventAggregate
 from user_service.contrib.meetings.store.codec import decode_event
 from user_service.contrib.meetings.store.hashes import EVENT_FIELD, REVISION_FIELD, decode_aggregate, fetch_hashes
-from user_service.contrib.meetings.upgrades.stored_events import (
-    may_have_email_names,
-    replace_email_names,
-    with_current_detached_dates,
-)
+from user_service.contrib.meetings.upgrades.stored_events import may_have_email_names, replace_email_names
 from user_service.store import keys, users
 from user_service.store.connection import command, run_all, scan, script
 
@@ -107,7 +103,7 @@ def find_containing(event_ids: Sequence[str], values: Collection[str]) -> set[st
 
 def to_visible(stored: EventAggregate, user_ids: Mapping[str, str] | None = None) -> EventAggregate:
     """Return a stored event as callers see and edit it. See `without_deleted_users` for `user_ids`."""
-    return with_current_detached_dates(replace_email_names(without_deleted_users(stored, user_ids)), get_events)
+    return replace_email_names(without_deleted_users(stored, user_ids))
 
 
 def without_deleted_users(aggregate: EventAggregate, user_ids: Mapping[str, str] | None = None) -> EventAggregate:

@@ -3,9 +3,6 @@
 | release | what it left behind | step | when |
 | --- | --- | --- | --- |
 | 1.6 | emails as the names of attendees | `stored_events.replace_email_names` | each read |
-| 1.8 | moved dates as meetings of their own | `stored_events.with_current_detached_dates` | each read |
-| 1.8 | the same | `detached_dates` | on their pages, and when a series is declined |
-| 1.8, after a rollback | moved dates whose time it has released | `reservations.recheck_moved_dates` | repair |
 | 1.10 | series and all-day meetings without their local times | `store.save_local_times` | repair |
 | 1.26 | responses that the index of their user's polls lacks | `poll_index.index_responses` | repair |
 
@@ -18,5 +15,5 @@ The models and the codec cannot import this package, so they handle these themse
 | 1.2 | names with invisible characters | `EventAggregate.resolve_name` |
 | 1.4 and earlier | API bookings without their UID and the client's id | `ApiBooking` |
 | 1.5, after a rollback | page bookings that it has reopened | `store.codec.decode_event` |
-| 1.8, after a rollback | moved dates of a series that it has changed | `store.codec.decode_event` |
+| 1.8 | links between a series and the meetings that it made of moved dates | `store.codec` keeps them unread |
 """

@@ -1,12 +1,11 @@
 """Convert events that earlier releases stored. The next update of an event saves the result."""
 
 import re
-from collections.abc import Callable, Sequence
 from dataclasses import replace
 
 from common.domain.group import name_sort_key
 from user_service.contrib.meetings.identifiers import choose_unique_name, normalize_name
-from user_service.contrib.meetings.models import DetachedDate, Event, EventAggregate, Participant
+from user_service.contrib.meetings.models import Event, EventAggregate, Participant
 from user_service.models import decode_user
 from user_service.store import users
 
@@ -41,19 +40,6 @@ def replace_email_names(aggregate: EventAggregate) -> EventAggregate:
 def may_have_email_names(event: Event) -> bool:
     """Return whether `replace_email_names` might change the title, for which it needs the participants."""
     return event.page_booking is not None and "@" in event.title
-
-
-def with_current_detached_dates(
-    series: EventAggregate, get_events: Callable[[Sequence[str]], list[Event]]
-) -> EventAggregate:
-    """Look up the meetings of a series' detached dates. If one was canceled, its date is merely skipped."""
-    stored = series.event.detached_dates
-    if not stored:
-        return series
-    meetings = get_events([detached.meeting_id for detached in stored.values()])
-    current = {meeting.id: DetachedDate(meeting.id, meeting.slot[0]) for meeting in meetings if meeting.slot}
-    detached_dates = {day: current[each.meeting_id] for day, each in stored.items() if each.meeting_id in current}
-    return series.with_event(series.event.with_detached_dates(detached_dates))
 
 
 def _is_named_by_email(attendee: Participant) -> bool:

@@ -48,7 +48,7 @@ def build_attendance_context(
     timezone_name = get_account_timezones(aggregate, [email]).get(email, response_timezone)
 
     attendees, now = [], timezone.now()
-    if event.has_upcoming_dates(now):
+    if event.upcoming_meetings(now):
         tz = timezones.get_timezone(timezone_name)
         for participant in participants:
             if participant in declined or not event.is_organized_by(participant):

@@ -10,7 +10,7 @@ from django.utils import timezone
 
 from common.domain.timezones import to_epoch_minutes, to_local
 from common.web.formatting import format_day, format_time_of_day
-from user_service.contrib.meetings.formatting import format_other_time, format_truncated_list, get_moved_starts
+from user_service.contrib.meetings.formatting import format_other_time, format_truncated_list
 from user_service.contrib.meetings.models import EventAggregate, Participant, Slot
 from user_service.contrib.meetings.models.attendance import compute_left_out
 from user_service.contrib.meetings.models.change_rules import Conflicts
@@ -26,7 +26,6 @@ class DateRow:
 
     Attributes:
         value: The ISO date in the event's time zone. `label` and `time` are in that of the visitor.
-        detached_id: The id of its meeting, if it is a detached date. Then the row only links to that.
         can_change: The organizer can move or cancel the date.
         previous_time: When a moved date would have started.
         is_invited: The date takes place, and the visitor attends it or has declined it.
@@ -40,7 +39,6 @@ class DateRow:
     value: str
     label: str
     time: str
-    detached_id: str
     previous_time: str
     has_meeting: bool = False
     can_change: bool = False
@@ -104,7 +102,7 @@ def build_date_list(
     is_all_day = event.all_day_date(event.slot) is not None
     is_organizer = credentials.is_organizer(event)
     others = [other for other in aggregate.participants.values() if other is not visitor] if is_organizer else []
-    meetings, moved_starts = event.meetings_by_date, get_moved_starts(event)
+    meetings, moved_dates = event.meetings_by_date, event.moved_dates
     busy_slots = set()
     if visitor and conflicts is not None:
         busy_slots = {*conflicts.get(visitor.name, ()), *get_busy_absences(aggregate, visitor, credentials)}
@@ -121,15 +119,14 @@ def build_date_list(
             value=day.isoformat(),
             label=format_day(start),
             time="" if is_all_day else format_time_of_day(start),
-            detached_id=event.detached_dates[day].meeting_id if day in event.detached_dates else "",
-            previous_time=format_other_time(to_local(regular_start, tz), start) if day in moved_starts else "",
+            previous_time=format_other_time(to_local(regular_start, tz), start) if day in moved_dates else "",
         )
         if day not in meetings:
             return row
         return replace(
             row,
             has_meeting=True,
-            can_change=day in moved_starts or has_several_regular_dates,
+            can_change=day in moved_dates or has_several_regular_dates,
             is_invited=visitor is not None and day not in left_out,
             is_left_out=day in left_out,
             is_declined=visitor is not None and day in visitor.absences,
@@ -138,10 +135,9 @@ def build_date_list(
             conflict_names=_format_names([name for name, slots in conflicts_of_others.items() if slot in slots]),
         )
 
-    detached_slots = {day: (each.start, each.start + event.duration) for day, each in event.detached_dates.items()}
-    slots = {day: detached_slots.get(day, slot) for day, slot in event.slots_by_date.items()}
     now = to_epoch_minutes(timezone.now())
-    rows = [build_row(day, slot) for day, slot in sorted(slots.items(), key=itemgetter(1)) if slot[1] > now]
+    slots = sorted(event.slots_by_date.items(), key=itemgetter(1))
+    rows = [build_row(day, slot) for day, slot in slots if slot[1] > now]
     return DateList(rows, changed_date) if rows else None
 
 

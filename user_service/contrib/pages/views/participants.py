@@ -24,7 +24,6 @@ from user_service.contrib.meetings.links import build_event_url
 from user_service.contrib.meetings.models import EventAggregate, Participant
 from user_service.contrib.meetings.permissions import Credentials
 from user_service.contrib.meetings.services.rsvp import attend, set_absence, undo_decline
-from user_service.contrib.meetings.upgrades.detached_dates import format_detached_warning
 from user_service.contrib.notifications.services import subscriptions
 from user_service.contrib.pages import authentication
 from user_service.contrib.pages.forms.schedule import parse_series_date
@@ -84,7 +83,7 @@ class ManageParticipantsView(ConfirmView):
         if not credentials.is_participant(participant):
             require_organizer(self.request, event)
         if not self.is_confirmed("remove"):
-            confirmation = _build_removal_confirmation(aggregate, participant, credentials, self.get_timezone(event))
+            confirmation = _build_removal_confirmation(aggregate, participant, credentials)
             return self.render_confirmation(confirmation)
 
         remove_participant(event.id, name, credentials)
@@ -130,7 +129,7 @@ def _format_new_link_warning(participant: Participant) -> str:
 
 
 def _build_removal_confirmation(
-    aggregate: EventAggregate, participant: Participant, credentials: Credentials, tz: ZoneInfo
+    aggregate: EventAggregate, participant: Participant, credentials: Credentials
 ) -> Confirmation:
     event, name = aggregate.event, participant.name
     if is_removal_a_decline(event, credentials, timezone.now()):
@@ -150,7 +149,6 @@ def _build_removal_confirmation(
             text = gettext("%(name)s is then no longer invited if the meeting moves.") % {"name": name}
         elif event.is_booking:
             text = gettext("%(name)s is free again then.") % {"name": name}
-            text = f"{text} {format_detached_warning(event, tz.key)}".strip()
         else:
             text = gettext("The answer of %(name)s is deleted, and can’t be brought back.") % {"name": name}
     return Confirmation(

@@ -99,6 +99,14 @@ def test_page_booking_loses_the_days_that_release_1_5_added_unless_it_was_reopen
     assert type(decode_event("id", reopened).origin) is Poll
 
 
+@pytest.mark.parametrize(("marks", "move_count"), [(b'"moved":{"2030-01-14":["none",31578360]},', 1), (b"", 0)])
+def test_stored_move_counts_only_with_its_mark(marks: bytes, move_count: int) -> None:
+    series = b',"series":["weekly","2030-01-21",["2030-01-14"]],'
+    moves = b'"moved_to":[["2030-01-14",[31578360,31578420],"2030-01-14"]]}'
+
+    assert len(decode_event("id", STORED_PAGE_BOOKING[:-1] + series + marks + moves).moved_dates) == move_count
+
+
 def test_every_field_of_an_event_has_a_stored_key() -> None:
     """A field without a key would silently not be saved."""
     shared = {field.name for field in fields(Event)}

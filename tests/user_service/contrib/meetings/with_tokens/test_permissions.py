@@ -26,7 +26,6 @@ from user_service.contrib.meetings.models import (
     Event,
     EventAggregate,
     FormerEmail,
-    OriginalDate,
     PageBooking,
     Participant,
     PastSchedule,
@@ -46,7 +45,6 @@ from user_service.contrib.meetings.services.rsvp import (
     undo_decline,
 )
 from user_service.contrib.meetings.services.user_changes import get_current_email
-from user_service.contrib.meetings.upgrades.detached_dates import get_original_series
 from user_service.contrib.notifications.services.deliveries import get_deliveries
 from user_service.contrib.notifications.services.roster import get_roster
 from user_service.contrib.notifications.services.subscriptions import subscribe, unsubscribe
@@ -170,15 +168,6 @@ def test_user_who_was_added_with_the_organizer_key_can_decline_only_with_their_o
     check_can_decline(poll, bob, Credentials(caller=build_caller(BOB)))
     with pytest.raises(OrganizerCannotDecline):
         check_can_decline(poll, bob, Credentials(key=ORGANIZER_KEY))
-
-
-@pytest.mark.parametrize(("key", "is_shown"), [("detached", True), ("attendee", True), ("stranger", False)])
-def test_detached_date_reveals_its_series_only_to_the_organizer_and_attendees(key: str, is_shown: bool) -> None:
-    save(build_meeting(build_attendee(BOB, key_digest=hash_key("attendee"))))
-    origin = replace(BOOKING, original_date=OriginalDate(EVENT_ID, *FREE_SLOT))
-    detached = build_meeting(id="fedcba9876543210", origin=origin, key_digest=hash_key("detached"))
-
-    assert bool(get_original_series(detached.event, Credentials(key=key))) == is_shown
 
 
 def test_id_of_a_page_booking_is_enough_to_ignore_it_in_a_query() -> None:

@@ -16,8 +16,7 @@ from tests.support.meetings.office import local, parse_slot
 from tests.support.system import commands
 from user_service.contrib.meetings import store
 from user_service.contrib.meetings.services.availability import get_conflicts
-from user_service.contrib.meetings.upgrades.reservations import recheck_moved_dates
-from user_service.store import keys, users
+from user_service.store import keys
 
 pytestmark = pytest.mark.quick  # no other quick test follows a shift into reservations and emails
 
@@ -92,7 +91,6 @@ def test_clash_with_a_single_meeting_is_listed_and_declines_nobody(office, path,
     assert list_conflicts() == []
     change_rules()
 
-    recheck_moved_dates(users.get_page("", 10))  # by a second worker, which is ahead
     run_worker()
 
     assert [(item["email"], list(map(parse_slot, item["overlaps"]))) for item in list_conflicts()] == [
