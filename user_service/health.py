@@ -22,7 +22,7 @@ from user_service.store.connection import (
     scan,
     write_all,
 )
-from user_service.store.errors import RedisWarning
+from user_service.store.errors import HealthWarning
 from user_service.store.persistence import has_rewrite_failed
 from user_service.upgrades import layout
 
@@ -37,7 +37,7 @@ class RedisStatus(NamedTuple):
     Attributes:
         used_memory: In bytes, or None if Redis does not report it.
         max_memory: In bytes, or None if Redis does not report it. 0 means that there is no limit.
-        warnings: The message of each warning, by its `RedisWarning` code.
+        warnings: The message of each warning, by its `HealthWarning` code.
     """
 
     used_memory: int | None
@@ -52,7 +52,7 @@ def get_redis_status() -> RedisStatus:
     try:
         nodes = run_on_primaries("INFO", "memory")
         if has_rewrite_failed():
-            warnings[RedisWarning.DISK.value] = (
+            warnings[HealthWarning.DISK.value] = (
                 "Redis has failed to rewrite its append-only file, so deleted data stays on its disk. "
                 "Make room for a copy of the data, and restart the worker. "
                 "Without the app calendars, run `delete_user nobody@example.invalid` instead."
@@ -63,7 +63,7 @@ def get_redis_status() -> RedisStatus:
     for node in nodes:
         policy = node.get("maxmemory_policy", _NO_EVICTION)
         if policy != _NO_EVICTION:
-            warnings[RedisWarning.EVICTS.value] = (
+            warnings[HealthWarning.EVICTS.value] = (
                 f"Redis may evict keys: its maxmemory-policy is {policy}. Set it to {_NO_EVICTION}."
             )
 
@@ -71,7 +71,7 @@ def get_redis_status() -> RedisStatus:
         _probe_writes()
         lock = locks.get_lock(HEALTH_ALIAS)
         if lock and lock.is_interrupted:  # /health is public, so the message has no email
-            warnings[RedisWarning.EMAIL_CHANGE.value] = (
+            warnings[HealthWarning.EMAIL_CHANGE.value] = (
                 "change_email was interrupted, and writes that concern its user return 503. Run change_email --resume."
             )
     except RedisRejected as exc:
@@ -128,8 +128,8 @@ def check_redis_at_startup() -> None:
     """
     try:
         warnings = get_redis_status().warnings
-        if settings.PRODUCTION and RedisWarning.EVICTS in warnings and not any(scan("*")):
-            sys.exit(f"This service does not start: {warnings[RedisWarning.EVICTS]}")
+        if settings.PRODUCTION and HealthWarning.EVICTS in warnings and not any(scan("*")):
+            sys.exit(f"This service does not start: {warnings[HealthWarning.EVICTS]}")
     except ServiceUnavailable:
         return  # the service starts without Redis
     for message in warnings.values():

@@ -7,7 +7,7 @@ from prometheus_client.registry import Collector
 
 from user_service.health import get_app_warnings, get_redis_status
 from user_service.store import users
-from user_service.store.errors import RedisWarning
+from user_service.store.errors import HealthWarning
 
 
 class RedisMetrics(Collector):
@@ -25,6 +25,6 @@ class RedisMetrics(Collector):
             )
         warnings = GaugeMetricFamily("w2meet_warning", "1 for each warning in /health.", labels=["code"])
         messages = status.warnings | get_app_warnings()
-        for warning in RedisWarning:
+        for warning in HealthWarning:
             warnings.add_metric([warning.value], warning in messages)
         yield warnings

@@ -17,7 +17,7 @@ from tests.support.api.metrics import labels, samples
 from tests.support.api.problems import assert_problem
 from tests.support.system.commands import run
 from tests.support.system.servers import ROOT, TIMEOUT_SECONDS, Redis, Service, eventually
-from user_service.store.errors import RedisWarning
+from user_service.store.errors import HealthWarning
 
 NEW_USER = {"email": "eve@example.org", "name": "Eve"}
 LOST = re.compile(r"WARNING \[\S+\] outages: (.*)")
@@ -56,7 +56,7 @@ def find_codes(service: Service) -> set[str]:
     """Return the codes of all warnings in /health. The metric has the same."""
     codes = {warning["code"] for warning in report(service)["warnings"]}
     metrics = samples(service.url)
-    assert codes == {code for code in RedisWarning if metrics["w2meet_warning", labels(code=code)]}
+    assert codes == {code for code in HealthWarning if metrics["w2meet_warning", labels(code=code)]}
     return codes
 
 

@@ -14,7 +14,7 @@ from common.exceptions import ServiceUnavailable
 from user_service.exceptions import RedisRejected
 from user_service.store import keys
 from user_service.store.connection import command, run, script
-from user_service.store.errors import RedisWarning
+from user_service.store.errors import HealthWarning
 from user_service.store.persistence import REWRITE_TIMEOUT_SECONDS, UNERASED_SINCE_FIELD, rewrite_append_only_files
 
 # A rewrite that fills the disk can make Redis exit, so it is repeated rarely: after 10 minutes, 1, 6 and 24 hours.
@@ -75,7 +75,7 @@ def attempt_rewrite(*, delay_seconds: int = 0, skips_wait: bool = False) -> bool
         rewrite_append_only_files()
     except ServiceUnavailable as exc:
         logger.warning("Deleted data stays in the append-only file of Redis. %s", exc.detail)
-        if isinstance(exc, RedisRejected) and exc.reason == RedisWarning.PERMISSIONS:
+        if isinstance(exc, RedisRejected) and exc.reason == HealthWarning.PERMISSIONS:
             # No warning in /health: the operator of a managed Redis could never end it.
             run(command("HDEL", keys.REWRITE_ATTEMPT, UNERASED_SINCE_FIELD))
         return False

@@ -18,7 +18,7 @@ _MISSING_CREDENTIALS_MESSAGE = (
 )
 
 
-class RedisWarning(StrEnum):
+class HealthWarning(StrEnum):
     """The code of a warning in /health and /metrics."""
 
     CALENDARS_OVERDUE = "calendars-overdue"
@@ -38,12 +38,12 @@ class TooFewReplicas(redis.RedisError):
 
 # The warning and the message for each error code of Redis. CLOSED is our own: see `connection.bucket_script`.
 _REJECTIONS = {
-    "CLOSED": (RedisWarning.CLOSED, "The data has moved to another Redis and cannot be changed here."),
-    "MISCONF": (RedisWarning.DISK, "Redis cannot write to its disk, so nothing can be changed."),
-    "OOM": (RedisWarning.FULL, "Redis is full: nothing more can be stored."),
-    "READONLY": (RedisWarning.READ_ONLY, "This Redis is a replica: nothing can be changed here."),
+    "CLOSED": (HealthWarning.CLOSED, "The data has moved to another Redis and cannot be changed here."),
+    "MISCONF": (HealthWarning.DISK, "Redis cannot write to its disk, so nothing can be changed."),
+    "OOM": (HealthWarning.FULL, "Redis is full: nothing more can be stored."),
+    "READONLY": (HealthWarning.READ_ONLY, "This Redis is a replica: nothing can be changed here."),
     "NOREPLICAS": (
-        RedisWarning.REPLICAS,
+        HealthWarning.REPLICAS,
         "Too few replicas of Redis have confirmed the change, so it may be lost. Try again.",
     ),
 }
@@ -81,12 +81,12 @@ def _translate_reply(exc: redis.ResponseError) -> APIProblem | None:
     if _PERMISSION_ERROR.search(str(exc)):
         match = _DENIED_COMMAND.search(str(exc))
         action = f"run {match[1].upper()}" if match else "run a required command"
-        return _build_rejection(RedisWarning.PERMISSIONS, f"The Redis user has no permission to {action}.")
+        return _build_rejection(HealthWarning.PERMISSIONS, f"The Redis user has no permission to {action}.")
     return None
 
 
-def _build_rejection(reason: RedisWarning, detail: str) -> RedisRejected:
-    if reason == RedisWarning.REPLICAS:
+def _build_rejection(reason: HealthWarning, detail: str) -> RedisRejected:
+    if reason == HealthWarning.REPLICAS:
         page_message = str(MAYBE_SAVED_MESSAGE)
     else:
         page_message = gettext("Nothing can be saved at the moment. Please tell the people who run this site.")

@@ -9,7 +9,7 @@ from user_service.contrib.calendars import store
 from user_service.contrib.calendars.coverage import get_lifetime, is_blocking
 from user_service.contrib.calendars.models import JITTER, Calendar
 from user_service.store.availability import MAX_SYNC_DELAY_MINUTES
-from user_service.store.errors import RedisWarning
+from user_service.store.errors import HealthWarning
 
 OVERDUE = "The worker has not synced it in time. Start the worker, or raise CALENDAR_READERS."
 # Once the worker stops, feeds and accounts become due within minutes, and uploads over a day. So a few are enough.
@@ -24,7 +24,7 @@ def get_warnings() -> dict[str, str]:
     if not any(map(is_overdue, store.iter_longest_due(time.time() - delay_seconds, MAX_CHECKED_CALENDARS))):
         return {}
     return {
-        RedisWarning.CALENDARS_OVERDUE.value: "The worker is so far behind that calendars expire, and block their "
+        HealthWarning.CALENDARS_OVERDUE.value: "The worker is so far behind that calendars expire, and block their "
         "users. Start the worker, or raise CALENDAR_READERS. list_users --failing-calendars lists them."
     }
 
