@@ -16,7 +16,7 @@ from tests.support.system.commands import run
 from tests.support.system.releases import PREVIOUS_RELEASE, OldService, unpack_release
 from tests.support.system.servers import ROOT, Redis, Service, eventually
 from tests.support.system.worker import Worker
-from user_service.contrib.pages.cookies import KEY_COOKIES
+from user_service.contrib.pages.cookies import KEY_COOKIE
 
 RELEASE_1_26 = "d58cc3e0"
 # The recorded stores from 1.20 on.
@@ -89,7 +89,7 @@ def test_upgrade_lists_the_poll_with_her_week_and_sends_no_email(tmp_path):
             address, person_url = f"{name}@example.org", f"{url}{path}/people/{name}"
             requests.put(person_url, json={"intervals": []}, headers=organizer).raise_for_status()
             key = requests.post(f"{person_url}/key", headers=organizer).json()["key"]
-            requests.post(f"{url}/event/{event['id']}/mail", {"email": address}, cookies={KEY_COOKIES[0]: key})
+            requests.post(f"{url}/event/{event['id']}/mail", {"email": address}, cookies={KEY_COOKIE: key})
             requests.post(url + re.search(r"/event/\w+/mail\?token=\S+", receive(address))[0], timeout=30)
             assert "This meeting is scheduled" in receive(address)
 

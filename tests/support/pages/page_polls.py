@@ -13,8 +13,8 @@ from user_service.contrib.meetings import store
 from user_service.contrib.meetings.identifiers import hash_key
 from user_service.contrib.meetings.models import ResponseInput
 from user_service.contrib.meetings.permissions import Credentials
-from user_service.contrib.pages.cookies import KEY_COOKIES
 
+KEY_COOKIES = ("w2meet_event", "w2meet_event_others")  # the active key, and the browser's other keys
 BEN, CLEO = "b" * 24, "c" * 24
 SLOT = {"start": "2030-01-07T09:00:00Z", "end": "2030-01-07T10:00:00Z"}
 DEADLINE, AFTER_DEADLINE, AFTER_MEETING = "2030-01-05T12:00:00Z", "2030-01-06T12:00:00Z", "2030-01-08T12:00:00Z"

@@ -13,7 +13,6 @@ from user_service.contrib.pages.paths import event_path
 
 KEY_COOKIE = "w2meet_event"  # the active key, of the organizer or of a participant
 _OTHER_KEYS_COOKIE = "w2meet_event_others"  # the keys of others who have used this browser
-KEY_COOKIES = (KEY_COOKIE, _OTHER_KEYS_COOKIE)
 _TIMEZONE_CHOICE_COOKIE = "w2meet_event_clock"  # "event" selects the event's time zone instead of the visitor's
 _FLASH_COOKIE = "w2meet_event_saved"
 # Not in localStorage, which Safari clears after a week without a visit.

@@ -14,6 +14,7 @@ from tests.support.pages.event_pages import extract_link_path
 from tests.support.pages.page_polls import (
     BEN,
     CLEO,
+    KEY_COOKIES,
     SLOT,
     STATES,
     Poll,
@@ -27,7 +28,6 @@ from user_service.contrib.events.services.events import renew_organizer_key
 from user_service.contrib.notifications.services.subscriptions import subscribe
 from user_service.contrib.notifications.tasks import send_due
 from user_service.contrib.notifications.tokens import Subscription
-from user_service.contrib.pages.cookies import KEY_COOKIES
 
 DORA, OTHER_KEY, NINE = "dora@example.org", "a" * 24, "2030-01-07.09"
 

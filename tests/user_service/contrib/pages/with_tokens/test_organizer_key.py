@@ -13,11 +13,12 @@ from django.test import Client
 from common.contrib.pages.cookies import TIMEZONE_COOKIE
 from tests.support.access.tokens import ANN, BOB, APIRequest, CreateToken
 from tests.support.pages.login import SAME_ORIGIN, log_in, submit_form
+from tests.support.pages.page_polls import KEY_COOKIES
 from tests.support.pages.parsing import read_form
 from tests.support.system.commands import call
 from user_service.access.services.tokens import verify_token
 from user_service.contrib.events.services.events import renew_organizer_key
-from user_service.contrib.pages.cookies import KEY_COOKIE, KEY_COOKIES
+from user_service.contrib.pages.cookies import KEY_COOKIE
 from user_service.store import tokens
 
 ORIGIN = {"Origin": SAME_ORIGIN}

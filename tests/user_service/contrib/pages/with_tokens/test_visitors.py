@@ -12,6 +12,7 @@ from rest_framework.exceptions import PermissionDenied
 from common.exceptions import Conflict
 from tests.support.access.tokens import ANN, BOB, ROOT, APIRequest, CreateToken, auth_headers
 from tests.support.pages.event_pages import press
+from tests.support.pages.page_polls import KEY_COOKIES
 from user_service.access.authentication import authenticate_token
 from user_service.access.models import ADMINISTRATOR, Scope
 from user_service.contrib.calendars.models import Calendar, CalendarKind, CalendarState, MissingCalendar
@@ -24,7 +25,7 @@ from user_service.contrib.meetings.permissions import REQUESTS_PER_MINUTE, Crede
 from user_service.contrib.pages import authentication, key_policy
 from user_service.contrib.pages.calendars.context import build_calendar_row
 from user_service.contrib.pages.context.summary import build_summary
-from user_service.contrib.pages.cookies import KEY_COOKIE, KEY_COOKIES
+from user_service.contrib.pages.cookies import KEY_COOKIE
 from user_service.contrib.pages.views.attendance import update_attendance
 
 CLEO, DAN, STRANGER, FORM_KEY = (character * 24 for character in "cdsf")
