@@ -13,43 +13,25 @@ from cryptography.fernet import Fernet
 from icalendar import Calendar
 
 from common.domain import week
-from common.domain.timezones import from_epoch_minutes
 from tests.support.access.tokens import ANN
 from tests.support.calendars.unread_time import CUT_OFF
 from tests.support.mail.mail_server import MailServer
-from tests.support.meetings.events import ALWAYS
+from tests.support.meetings.reserved_time import DORA, SERIES, at, format_times, get_reserved
 from tests.support.pages.page_polls import SLOT, Poll, open_browser, press, read_text, save
 from tests.support.system import commands
 from user_service.contrib.meetings import store
-from user_service.contrib.meetings.services.reserved_time import get_user_reservations
 from user_service.contrib.notifications import tasks
 from user_service.contrib.notifications.services.subscriptions import subscribe
 from user_service.contrib.notifications.tokens import Subscription
-from user_service.store import users
 
 pytestmark = pytest.mark.quick
 
-DORA = "dora@example.org"
-SERIES = {"repeat": "weekly", "until": "2030-01-21"}
 WITHOUT = "This meeting takes place without you"
 SUBJECT = "Scheduled without you: Lunch"
 PARTLY = "Not all of this meeting’s time is reserved for you."
 
 both_answers = pytest.mark.parametrize("answer", ["marks", "week"])
 with_week = pytest.mark.parametrize("answer", ["week"])
-
-
-def at(start, end, day="01-07"):
-    return {"start": f"2030-{day}T{start}:00Z", "end": f"2030-{day}T{end}:00Z"}
-
-
-def format_times(intervals):
-    return [f"{from_epoch_minutes(start):%d %H:%M}-{from_epoch_minutes(end):%H:%M}" for start, end in intervals]
-
-
-def get_reserved(poll):
-    reservations = get_user_reservations(users.get(DORA)).reservations
-    return format_times(sorted(each.slot for each in reservations if each.event_id == poll.id))
 
 
 def get_text(email):
@@ -87,17 +69,6 @@ def take_emails(settings, time_machine):
 
 
 @pytest.fixture
-def dora(create_user, create_token):
-    create_user(DORA, name="Dora", availability=ALWAYS)
-    return create_token(DORA)
-
-
-@pytest.fixture
-def phone(dora):
-    return open_browser(token=dora)
-
-
-@pytest.fixture
 def answer():
     return "marks"
 
@@ -108,18 +79,6 @@ def poll(api_request, ann, phone, answer):
     poll.call("PUT", "/people/Ben", {"intervals": [{"day": "monday", "start": "09:00", "end": "12:00"}]})
     save(phone, poll.path, **({"week": DORA} if answer == "week" else {"free": ["monday.09", "monday.10"]}))
     return poll
-
-
-@pytest.fixture
-def book(api_request, root):
-    """Return a function that books Dora, and returns one that cancels that."""
-
-    def book(**fields):
-        body = {"title": "Interview", "attendees": [DORA], **SLOT, **fields}
-        assert api_request("PUT", "/bookings/interview", root, body).status_code == 201
-        return lambda: api_request("DELETE", "/bookings/interview", root)
-
-    return book
 
 
 @pytest.fixture

@@ -3,22 +3,15 @@
 import pytest
 
 from tests.support.access.tokens import ANN
-from tests.support.meetings.events import ALWAYS
+from tests.support.meetings.reserved_time import DORA
 from tests.support.pages.page_polls import Poll, open_browser, read_text, save
 from tests.support.pages.parsing import read_form
 from user_service.access.models import Scope
 
 pytestmark = pytest.mark.quick
 
-DORA = "dora@example.org"
 MORNING = {"intervals": [{"date": "2030-01-07", "start": "09:00", "end": "12:00"}]}
 LOCKED = "Only Dora can change these hours, after logging in."
-
-
-@pytest.fixture
-def dora(create_user, create_token):
-    create_user(DORA, name="Dora", availability=ALWAYS)
-    return create_token(DORA)
 
 
 @pytest.fixture(params=[{"free": ["2030-01-07.09"]}, {"week": DORA}], ids=["marks", "week"])

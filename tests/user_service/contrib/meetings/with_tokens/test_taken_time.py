@@ -9,10 +9,10 @@ import pytest
 from cryptography.fernet import Fernet
 
 from common.domain import week
-from common.domain.timezones import from_epoch_minutes
 from tests.support.access.tokens import ANN
 from tests.support.calendars.unread_time import CUT_OFF
 from tests.support.meetings.events import ALWAYS
+from tests.support.meetings.reserved_time import DORA, SERIES, at, format_times, get_reserved
 from tests.support.pages.page_polls import SLOT, Poll, open_browser, press, read_text, save
 from tests.support.pages.parsing import read_form
 from tests.support.system import commands
@@ -23,42 +23,16 @@ from user_service.store import users
 
 pytestmark = pytest.mark.quick
 
-DORA = "dora@example.org"
 MORNING = [{"day": "monday", "start": "09:00", "end": "12:00"}]
-SERIES = {"repeat": "weekly", "until": "2030-01-21"}
 LEFT_OUT = "This meeting takes place without you on"
 
 both_responses = pytest.mark.parametrize("response", ["marks", "week"])
-
-
-def at(start, end, day="01-07"):
-    return {"start": f"2030-{day}T{start}:00Z", "end": f"2030-{day}T{end}:00Z"}
-
-
-def format_times(intervals):
-    return [f"{from_epoch_minutes(start):%d %H:%M}-{from_epoch_minutes(end):%H:%M}" for start, end in intervals]
-
-
-def get_reserved(poll):
-    reservations = get_user_reservations(users.get(DORA)).reservations
-    return format_times(sorted(each.slot for each in reservations if each.event_id == poll.id))
 
 
 @pytest.fixture(autouse=True)
 def new_year(time_machine):
     """A week answers a poll on weekdays only for a year."""
     time_machine.move_to("2030-01-01T00:00:00Z")
-
-
-@pytest.fixture
-def dora(create_user, create_token):
-    create_user(DORA, name="Dora", availability=ALWAYS)
-    return create_token(DORA)
-
-
-@pytest.fixture
-def phone(dora):
-    return open_browser(token=dora)
 
 
 @pytest.fixture
@@ -82,15 +56,6 @@ def create_poll(api_request, ann, phone, response):
 @pytest.fixture
 def poll(create_poll):
     return create_poll()
-
-
-@pytest.fixture
-def book(api_request, root):
-    def book(booking_id="interview", **fields):
-        body = {"title": "Interview", "attendees": [DORA], **SLOT, **fields}
-        assert api_request("PUT", f"/bookings/{booking_id}", root, body).status_code == 201
-
-    return book
 
 
 @pytest.fixture

@@ -4,26 +4,14 @@ import json
 
 import pytest
 
-from tests.support.meetings.events import ALWAYS
-from tests.support.pages.page_polls import Poll, open_browser, press, read_text, save
+from tests.support.meetings.reserved_time import DORA
+from tests.support.pages.page_polls import Poll, press, read_text, save
 from tests.support.system import commands
 
 pytestmark = pytest.mark.quick
 
-DORA = "dora@example.org"
 DAY = {"start": "2030-01-07T00:00:00Z", "end": "2030-01-08T00:00:00Z"}
 STAND_UP = ("07T09:00", "07T09:15")
-
-
-@pytest.fixture
-def dora(create_user, create_token):
-    create_user(DORA, name="Dora", availability=ALWAYS)
-    return create_token(DORA)
-
-
-@pytest.fixture
-def phone(dora):
-    return open_browser(token=dora)
 
 
 @pytest.fixture
@@ -34,14 +22,13 @@ def poll(api_request, ann, phone):
 
 
 @pytest.fixture
-def book(api_request, root):
-    def book(*times):
+def book_times(book):
+    def book_times(*times):
         for number, (start, end) in enumerate(times):
             slot = {"start": f"2030-01-{start}:00Z", "end": f"2030-01-{end}:00Z"}
-            body = {"title": "Stand-up", "attendees": [DORA], "if_free": False, **slot}
-            assert api_request("PUT", f"/bookings/meeting-{number}", root, body).status_code == 201
+            book(f"meeting-{number}", title="Stand-up", if_free=False, **slot)
 
-    return book
+    return book_times
 
 
 @pytest.mark.parametrize(
@@ -55,8 +42,8 @@ def book(api_request, root):
         pytest.param([("06T18:00", "07T01:00")], False, id="mostly on the day before"),
     ],
 )
-def test_queries_and_scheduling_agree_on_whether_the_day_is_taken(api_request, poll, book, times, is_taken):
-    book(*times)
+def test_queries_and_scheduling_agree_on_whether_the_day_is_taken(api_request, poll, book_times, times, is_taken):
+    book_times(*times)
 
     busy = api_request("POST", "/events/query", None, {"event": poll.id}).json()["busy"]["Dora"]
     scheduled = api_request("PUT", f"/events/{poll.id}/slot", poll.key, DAY)
@@ -64,8 +51,8 @@ def test_queries_and_scheduling_agree_on_whether_the_day_is_taken(api_request, p
     assert (bool(busy), scheduled.status_code) == (is_taken, 409 if is_taken else 200)
 
 
-def test_shorter_meeting_is_listed_as_a_conflict(poll, phone, book):
-    book(STAND_UP)
+def test_shorter_meeting_is_listed_as_a_conflict(poll, phone, book_times):
+    book_times(STAND_UP)
 
     poll.schedule(**DAY)
 
@@ -76,15 +63,15 @@ def test_shorter_meeting_is_listed_as_a_conflict(poll, phone, book):
 
 
 @pytest.mark.parametrize(("end", "status"), [("07T09:15", 200), ("07T13:00", 409)])
-def test_undo_of_a_decline_follows_the_same_rule(poll, dora, phone, book, end, status):
+def test_undo_of_a_decline_follows_the_same_rule(poll, dora, phone, book_times, end, status):
     poll.schedule(**DAY)
     poll.decline("Dora", dora)
-    book(("07T09:00", end))
+    book_times(("07T09:00", end))
 
     assert press(phone, phone.get(poll.path), "I can come after all").status_code == status
 
 
-def test_answer_with_a_week_needs_the_whole_day(api_request, poll, phone, book):
+def test_answer_with_a_week_needs_the_whole_day(api_request, poll, phone, book_times):
     save(phone, poll.path, week=DORA)
-    book(STAND_UP)
+    book_times(STAND_UP)
     assert api_request("PUT", f"/events/{poll.id}/slot", poll.key, DAY).status_code == 409
