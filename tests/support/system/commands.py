@@ -1,6 +1,7 @@
 """Run management commands in this process, with pipes, or on a terminal."""
 
 import io
+import json
 import os
 import pty
 import subprocess
@@ -8,7 +9,7 @@ import sys
 import tempfile
 from collections.abc import Iterator
 from contextlib import redirect_stderr, redirect_stdout
-from typing import NamedTuple
+from typing import Any, NamedTuple
 from unittest import mock
 
 import pytest
@@ -99,3 +100,9 @@ def _read(terminal: int) -> Iterator[bytes]:
             yield os.read(terminal, 65536)
         except OSError:  # Linux: the other end is closed
             return
+
+
+def call_json(*arguments: str) -> Any:
+    output = call(*arguments, "--json")
+    assert output.code == 0, output.err
+    return json.loads(output.out)

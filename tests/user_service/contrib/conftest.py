@@ -3,6 +3,7 @@
 import json
 import threading
 from collections.abc import Callable, Iterator
+from dataclasses import replace
 from datetime import UTC, datetime, timedelta
 from typing import Any
 from urllib.parse import quote, urlsplit
@@ -13,7 +14,9 @@ from django.test import Client
 from rest_framework.test import APIClient
 
 from tests.support.mail.mail_server import MailServer
-from tests.support.meetings.events import ALWAYS, ANN, BEN, LUNCH, RED, TUESDAY_NOON, CreatedEvent
+from tests.support.meetings.events import ALWAYS, ANN, BEN, LUNCH, MONDAY, RED, TUESDAY_NOON, CreatedEvent, hour
+from user_service.contrib.meetings import store
+from user_service.store import users
 
 ApiRequest = Callable[..., Any]
 
@@ -154,3 +157,17 @@ def join(api_request: Any, create_user: Any) -> Callable[..., Any]:
         return email
 
     return join
+
+
+@pytest.fixture
+def poll_id(book: Any, create_event: Any, api_request: Any, settings: Any) -> str:
+    """The room RED has a weekly booking from 9 to 10 on Mondays, and a poll of Ann's that is scheduled for 12."""
+    settings.PUBLIC_URLS = {"user-service": "http://w2.test"}
+    assert book("Standup-1", hour(9), BEN, RED, repeat="weekly", until="2030-01-28").status_code == 201
+    poll = create_event(**MONDAY)
+    assert api_request("PUT", f"{poll.path}/people/Room", {"email": RED}).status_code == 201
+    assert api_request("PUT", f"{poll.path}/slot", hour(12), poll.key).status_code == 200
+    event_id: str = poll.path.rpartition("/")[2]
+    creator_id = users.get(ANN).id
+    store.update(event_id, lambda aggregate: aggregate.with_event(replace(aggregate.event, creator_id=creator_id)))
+    return event_id
