@@ -1,7 +1,6 @@
 """Both grids store what was entered however their page is left, and an open page says only what is true."""
 
 from datetime import timedelta
-from urllib.parse import urlencode
 
 import pytest
 import requests
@@ -9,8 +8,7 @@ from playwright.sync_api import expect
 
 from tests.support.browsers.browser import SWITCH_TAB, TIMEZONE
 from tests.support.browsers.event_page import DAY, Event, hour_cell, paint, respond
-from tests.support.system.releases import OldService, unpack_release
-from tests.support.system.servers import Service, eventually, free_port
+from tests.support.system.servers import eventually
 
 pytestmark = pytest.mark.extended
 
@@ -251,26 +249,3 @@ def test_deleted_poll_is_no_longer_scheduled(open_page, poll):
 
     expect(page.get_by_role("heading", level=1)).to_have_text("This meeting was canceled")
     expect(page.get_by_text("Scheduled:")).to_have_count(0)
-
-
-def test_open_pages_of_1_26_store_nothing_wrong(system, browser, poll, ann, tmp_path):
-    port, settings = free_port(), {"REDIS_URL": system.redis_url, "WEB_CONCURRENCY": "1"}
-    with browser.new_context(locale="en-GB", timezone_id=TIMEZONE) as context:
-        dora, week = context.new_page(), context.new_page()
-        key = poll.respond("Dora", "09:00", "11:00")
-        poll.call("PATCH", start="10:00")
-        with OldService(unpack_release("d58cc3e0", tmp_path), "user-service", port, **settings) as old:
-            dora.goto(f"{poll.link.replace(system.users, old.url)}#{key}")
-            expect(hour_cell(dora, "10:00")).to_have_attribute("aria-selected", "true")
-            dora.wait_for_load_state()
-            week.goto(f"{old.url}/week?{urlencode({'email': ann.removeprefix('/users/')})}")
-
-        with Service("user-service", port, **settings):
-            paint(dora, "12:00")
-            for name in ("Monday 09:00", "Monday 10:00", "Monday 11:00", "Friday 10:00"):
-                week_cell(week, name).click()
-            week.get_by_role("button", name="Save", exact=True).click()
-            week.get_by_role("button", name="Keep mine").click()
-            expect(week.get_by_text("Your week is saved.")).to_be_visible()
-
-    assert (poll.hours("Dora"), fetch_days(system, ann)) == (["09:00-11:00", "12:00-13:00"], ["friday"])

@@ -133,10 +133,9 @@ class WeekHoursForm(SerializerForm):
         return self._get_week_changes(stored)
 
     def _get_week_changes(self, stored: User) -> dict[str, Any]:
-        new_week = _parse_week(self.cleaned_data["hours"])
-        if "shown" in self.data:
-            changed = new_week ^ _parse_week(self.cleaned_data["shown"])
-            new_week = (new_week & changed) | (stored.week & ~changed)
+        selected = _parse_week(self.cleaned_data["hours"])
+        changed = selected ^ _parse_week(self.cleaned_data["shown"])
+        new_week = (selected & changed) | (stored.week & ~changed)
         # An empty grid does not give a week to a user who has none yet: an empty week would mean "never free".
         return {"week": new_week} if stored.has_week or new_week else {}
 

@@ -28,7 +28,6 @@ from user_service.contrib.pages.week.forms import (
     WeekForm,
     WeekHoursForm,
     compute_settings_version,
-    format_week_cells,
 )
 from user_service.services.users import create_user
 from user_service.store import users as user_store
@@ -117,7 +116,6 @@ class WeekView(PageView):
         """Show both versions, with a form that overwrites the stored one."""
         data = self.request.POST.copy()
         data["version"] = compute_settings_version(conflict.stored)
-        data.setdefault("shown", " ".join(format_week_cells(conflict.stored)))
         if conflict.submitted.sharing == conflict.stored.sharing:
             data["rule"] = ""  # a form without a rule keeps the stored one
         form = WeekForm(data)
