@@ -64,7 +64,7 @@ def mixed_system(request: pytest.FixtureRequest, release: Path, user_services: t
         yield urls
 
 
-def test_old_services_run_the_release_before_this_one_in_the_changelog(user_services: tuple[str, str]) -> None:
+def test_old_services_run_the_release_before_this_one(user_services: tuple[str, str]) -> None:
     version, commit = list_earlier_releases()[0]
 
     versions = [requests.get(f"{url}/health", timeout=30).json()["version"] for url in user_services]

@@ -18,7 +18,7 @@ def read(path):
 
 
 def list_releases():
-    """Return the version and the commit of each release in the changelog, starting with this version."""
+    """Return the version and the commit of each release, starting with this version."""
     dated = re.findall(r"^## (.+)\n\n\d{4}-\d\d-\d\d", read("CHANGELOG.md"), re.MULTILINE)
     assert dated == [__version__], "Only this version has a section with a date. See steps 4 and 6."
     return [(__version__, ""), *list_earlier_releases()]
@@ -40,10 +40,11 @@ def test_images_and_manual_name_this_version():
 
 
 def test_upgrade_guide_leads_from_the_previous_release_and_back():
-    (new, _), (previous, commit), *_ = list_releases()
+    (new, _), (previous, commit), (older, _), *_ = list_releases()
     guide = read("common/manual/operating/upgrading.md")
     phrases = [
-        f"| from {previous} or older to {new} |",
+        f"| from {previous} to {new} |",
+        f"| from {older} or older to {new} |",
         f"| from {new} back to {previous} |",
         f"git reset --keep {commit} ",
         f'back to `"{previous}"`',

@@ -1,15 +1,18 @@
 """Services of earlier releases, taken from the Git history."""
 
+import os
 import re
 import subprocess
+import sys
 from pathlib import Path
 
 import pytest
 
-from tests.support.system.servers import ROOT, Service
+from tests.support.system.commands import command
+from tests.support.system.servers import ROOT, TIMEOUT_SECONDS, Service, System
 
 # The only release that has to run beside this one: a rolling upgrade and a rollback span one release.
-PREVIOUS_RELEASE = "d58cc3e0"
+PREVIOUS_RELEASE = "34696fae"
 
 
 class OldService(Service):
@@ -20,6 +23,22 @@ class OldService(Service):
         self.code = folder
         # Each release has its own configuration of gunicorn.
         self.command = [part.replace(str(ROOT / "compose"), str(folder / "compose")) for part in self.command]
+
+
+class OldSystem(System):
+    """The whole system of the release whose files are in `folder`."""
+
+    def __init__(self, folder: Path, **env: str) -> None:
+        super().__init__(PYTHONPATH=str(folder), **env)
+        self.code = folder
+        self.command = [sys.executable, "-m", "compose.launcher.cli", "run"]
+
+
+def run_command(folder: Path, *arguments: str, **env: str) -> str:
+    """Run a command of user-service in the release whose files are in `folder`. Return its output."""
+    settings = os.environ | {"DJANGO_SETTINGS_MODULE": "user_service.settings"} | env
+    line = command("user_service", *arguments)
+    return subprocess.check_output(line, cwd=folder, env=settings, text=True, timeout=TIMEOUT_SECONDS)
 
 
 def unpack_release(commit: str, folder: Path) -> Path:
@@ -33,5 +52,6 @@ def unpack_release(commit: str, folder: Path) -> Path:
 
 
 def list_earlier_releases():
-    """Return the version and the commit of each row in the changelog's table, the newest first."""
-    return re.findall(r"^\| (\S+) \| \S+ \| `(\w+)` \|", (ROOT / "CHANGELOG.md").read_text(), re.MULTILINE)
+    """Return the version and the commit of each release before this one, the newest first."""
+    page = ROOT / "common" / "manual" / "reference" / "earlier-upgrades.md"
+    return re.findall(r"^\| (\S+) \| \S+ \| `(\w+)` \|$", page.read_text(), re.MULTILINE)
