@@ -1,7 +1,5 @@
 """The previous release and this one take turns to sync a calendar, as during a rolling upgrade or after a rollback."""
 
-import os
-import subprocess
 from pathlib import Path
 
 import pytest
@@ -11,9 +9,9 @@ from cryptography.fernet import Fernet
 from tests.support.api.stub_server import StubServer, close_connection, respond_with
 from tests.support.calendars.caldav_servers import PASSWORD, USERNAME, Xandikos
 from tests.support.calendars.calendar_api import NINE, calendar, event, interval
-from tests.support.system.commands import command, run
-from tests.support.system.releases import PREVIOUS_RELEASE, OldService, unpack_release
-from tests.support.system.servers import HOST, ROOT, TIMEOUT_SECONDS, Redis, Service
+from tests.support.system.commands import run
+from tests.support.system.releases import PREVIOUS_RELEASE, OldService, run_command, unpack_release
+from tests.support.system.servers import HOST, ROOT, Redis, Service
 from tests.support.users import factories
 
 pytestmark = pytest.mark.long
@@ -22,9 +20,7 @@ ANN = factories.email("ann")
 
 def run_worker(folder: Path, redis: Redis, **settings: str) -> None:
     """Sync the due calendars with the release in this folder."""
-    env = os.environ | {"REDIS_URL": redis.url, "DJANGO_SETTINGS_MODULE": "user_service.settings"} | settings
-    worker = command("user_service", "run_worker", "--once")
-    subprocess.run(worker, cwd=folder, env=env, check=True, timeout=TIMEOUT_SECONDS)
+    run_command(folder, "run_worker", "--once", REDIS_URL=redis.url, **settings)
 
 
 def test_releases_agree_on_an_absence_around_a_booking_whichever_has_synced_it(tmp_path: Path) -> None:

@@ -1,8 +1,5 @@
 """Calendars that release 1.26 has stored, under the rule that a user is free only in time that W2Meet has read."""
 
-import os
-import subprocess
-
 import pytest
 import requests
 from cryptography.fernet import Fernet
@@ -13,9 +10,8 @@ from tests.support.calendars.caldav_servers import PASSWORD, USERNAME, Radicale
 from tests.support.calendars.calendar_api import calendar, event, interval
 from tests.support.calendars.oauth_calendars import CLIENT, Google, Microsoft
 from tests.support.calendars.unread_time import DAY_MINUTES, feed_server
-from tests.support.system.commands import command
-from tests.support.system.releases import OldService, unpack_release
-from tests.support.system.servers import HOST, ROOT, TIMEOUT_SECONDS, Redis, Service
+from tests.support.system.releases import OldService, run_command, unpack_release
+from tests.support.system.servers import HOST, ROOT, Redis, Service
 from tests.support.users import factories
 from user_service.contrib.calendars.models import CalendarKind
 
@@ -44,9 +40,7 @@ def test_upgrade_blocks_only_the_user_with_a_broken_calendar_and_owes_her_no_ema
             env[f"{name}_CLIENT_ID"], env[f"{name}_CLIENT_SECRET"] = CLIENT["client_id"], CLIENT["client_secret"]
 
         def run_worker(folder):
-            settings = os.environ | env | {"DJANGO_SETTINGS_MODULE": "user_service.settings"}
-            worker = command("user_service", "run_worker", "--once")
-            subprocess.run(worker, cwd=folder, env=settings, check=True, timeout=TIMEOUT_SECONDS)
+            run_command(folder, "run_worker", "--once", **env)
 
         def list_blocked(service):
             start = current_minute() + 30 * DAY_MINUTES

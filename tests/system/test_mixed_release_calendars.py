@@ -1,8 +1,5 @@
 """Calendars that the previous release has stored, and its workers beside those of this one, as during an upgrade."""
 
-import os
-import subprocess
-import sys
 from contextlib import ExitStack
 from datetime import timedelta
 from pathlib import Path
@@ -14,7 +11,7 @@ from cryptography.fernet import Fernet
 from tests.support.api.stub_server import respond_with
 from tests.support.calendars.calendar_providers import EVENT, PASSWORD, USERNAME, Nextcloud, multistatus, response
 from tests.support.calendars.oauth_calendars import CLIENT, Google, Microsoft
-from tests.support.system.releases import PREVIOUS_RELEASE, OldService, unpack_release
+from tests.support.system.releases import PREVIOUS_RELEASE, OldService, run_command, unpack_release
 from tests.support.system.servers import ROOT, Redis, Service
 from tests.support.system.worker import HOUR, NINE, CalendarOwner
 from tests.support.users.factories import create_user
@@ -26,9 +23,7 @@ ACCOUNTS = ("caldav", "google", "microsoft")
 
 def run_worker_once(folder: Path, env: dict[str, str]) -> None:
     """Read all calendars that are due, with the worker of a release."""
-    command = [sys.executable, "user_service/manage.py", "run_worker", "--once"]
-    settings = {"DJANGO_SETTINGS_MODULE": "user_service.settings"}
-    subprocess.run(command, cwd=folder, env=os.environ | settings | env, check=True, capture_output=True, timeout=120)
+    run_command(folder, "run_worker", "--once", **env)
 
 
 def test_workers_of_mixed_releases_share_calendars(tmp_path: Path) -> None:

@@ -1,0 +1,232 @@
+"""The previous release opens and rewrites what this one has stored, and this one then finds all of it again."""
+
+import json
+import os
+import subprocess
+import sys
+from datetime import datetime
+
+import pytest
+import redis
+import requests
+from cryptography.fernet import Fernet
+
+from compose.launcher.data_dir import REDIS_PASSWORD_FILE
+from tests.support.access.tokens import auth_headers
+from tests.support.api.stub_server import StubServer, respond_with
+from tests.support.calendars.calendar_api import calendar, event, interval
+from tests.support.mail.mail_server import MailServer
+from tests.support.pages.page_polls import SLOT, read_text
+from tests.support.pages.parsing import read_form
+from tests.support.system.commands import run
+from tests.support.system.releases import PREVIOUS_RELEASE, OldService, OldSystem, run_command, unpack_release
+from tests.support.system.servers import HOST, ROOT, TIMEOUT_SECONDS, Redis, Service, System, eventually
+from tests.support.system.worker import Worker
+from tests.support.users import factories
+from user_service.contrib.pages.cookies import KEY_COOKIES
+from user_service.store import keys
+
+pytestmark = pytest.mark.long
+
+ADA = factories.email("ada")
+POLL = {"title": "Lunch", "timezone": "UTC", "dates": ["2030-01-07"], "start": "09:00", "end": "12:00"}
+MORNING = [{"date": "2030-01-07", "start": "09:00", "end": "12:00"}]
+
+
+class Client:
+    """Calls the user-service of one release as an administrator."""
+
+    def __init__(self, url, token):
+        self.url, self.token = url, token
+
+    def __call__(self, method, path, token=None, **body):
+        headers = auth_headers(token or self.token)
+        response = requests.request(method, self.url + path, json=body or None, headers=headers, timeout=30)
+        assert response.ok, response.text
+        return response.content and response.json()
+
+
+@pytest.fixture(scope="module")
+def release(tmp_path_factory):
+    return unpack_release(PREVIOUS_RELEASE, tmp_path_factory.mktemp("release"))
+
+
+@pytest.fixture(scope="module")
+def mail():
+    with MailServer() as server:
+        yield server
+
+
+@pytest.fixture(scope="module")
+def env(tmp_path_factory, mail):
+    with Redis(tmp_path_factory.mktemp("redis")) as server:
+        yield {
+            "REDIS_URL": server.url,
+            "ACCESS": "token",
+            "WEB_CONCURRENCY": "1",
+            "CALENDAR_KEYS": Fernet.generate_key().decode(),
+            "CALENDAR_PRIVATE_NETWORKS": f"{HOST}/32",
+            "MAIL_URL": mail.url,
+            "MAIL_FROM": "meet@example.org",
+        }
+
+
+@pytest.fixture(scope="module")
+def clients(release, env):
+    """Clients of this release and of the previous one, on one Redis."""
+    scopes = [f"--scope={scope}" for scope in ("self", "users:read", "users:write", "freebusy:read:all")]
+    token = run("user_service", "create_token", ADA, "--new-user=Ada", *scopes, **env).out.strip()
+    with Service("user-service", **env) as new, OldService(release, "user-service", **env) as old:
+        yield Client(new.url, token), Client(old.url, token)
+
+
+def create_user(client, name):
+    email = factories.email(name)
+    client("POST", "/users", email=email, name=name.title(), timezone="UTC")
+    client("PUT", f"/users/{email}/availability", intervals=[{"day": "monday", "start": "09:00", "end": "17:00"}])
+    return email
+
+
+def send_emails(folder, env, mail):
+    """Let the worker of a release empty the outbox. Return the recipient and the subject of each email."""
+    with redis.Redis.from_url(env["REDIS_URL"]) as connection, Worker(env["REDIS_URL"], folder, **env) as worker:
+        eventually(lambda: not connection.exists(*map(keys.outbox, keys.TAGS)), "an empty outbox", pause_seconds=0.2)
+        assert "Traceback" not in worker.log
+    return [(email["To"], email["Subject"].partition(",")[0]) for email in mail.take()]
+
+
+def test_language_of_a_user_survives(clients, env):
+    new, old = clients
+    ann = create_user(new, "ann")
+    token = run("user_service", "create_token", ann, **env).out.strip()
+    with requests.Session() as browser:
+        browser.headers["Accept-Language"] = "de"
+        form = read_form(browser.get(f"{new.url}/login")) | {"token": token}
+        assert browser.post(f"{new.url}/login", form, allow_redirects=False).is_redirect
+
+        old("PATCH", f"/users/{ann}", name="Anna")
+
+        assert browser.get(f"{old.url}/me").ok
+    assert new("GET", f"/users/{ann}")["name"] == "Anna"
+    with redis.Redis.from_url(env["REDIS_URL"]) as connection:
+        assert json.loads(connection.get(keys.user(ann)))["language"] == "de"
+
+
+def test_participant_who_has_declined_is_required_again_when_he_returns(clients):
+    new, old = clients
+    event_id = new("POST", "/events", **POLL, min_attendees=1)["id"]
+    path, page = f"/events/{event_id}", f"/event/{event_id}"
+    key = new("PUT", f"{path}/people/Ben", intervals=MORNING)["key"]
+    new("PUT", f"{path}/people/Cleo", intervals=MORNING)
+    new("PATCH", path, required_people=["Ben"])
+    new("PUT", f"{path}/slot", **SLOT)
+    new("DELETE", f"{path}/people/Ben", key)
+
+    assert [person["name"] for person in old("PATCH", path, title="Brunch")["people"]] == ["Cleo"]
+    assert "Brunch" in read_text(requests.get(old.url + page, cookies={KEY_COOKIES[0]: key}, timeout=30))
+
+    with requests.Session() as browser:
+        browser.cookies.set(KEY_COOKIES[0], key)
+        form = read_form(browser.get(new.url + page)) | {"rejoin": "Ben"}
+        assert browser.post(f"{new.url}{page}/people", form, allow_redirects=False).is_redirect
+    assert {person["name"]: person["required"] for person in new("GET", path)["people"]} == {"Ben": True, "Cleo": False}
+
+
+def test_pushed_appointments_survive(clients, release, env):
+    new, old = clients
+    eve = create_user(new, "eve")
+    times, dates = [interval(0, 1), interval(1, 2)], [{"start": "2030-01-07", "end": "2030-01-08"}]
+    new("PUT", f"/users/{eve}/calendars/times", kind="busy", intervals=times)
+    new("PUT", f"/users/{eve}/calendars/dates", kind="busy", intervals=dates)
+
+    def export():
+        users = map(json.loads, run("user_service", "export_users", **env).out.splitlines())
+        return next(user["calendars"] for user in users if user["email"] == eve)
+
+    exported = export()
+    assert len(exported["times"]["intervals"]) == 2
+
+    assert old("GET", f"/users/{eve}/busy")["busy"] == [interval(0, 2)]
+    old("PATCH", f"/users/{eve}", timezone="Asia/Tokyo")
+    run_command(release, "run_worker", "--once", **env)
+
+    assert export() == exported
+    busy = f"/users/{eve}/busy?start=2030-01-01&end=2030-02-01"
+    assert old("GET", busy)["busy"] == new("GET", busy)["busy"]
+    assert [datetime.fromisoformat(each["start"]) for each in new("GET", busy)["busy"]] == [
+        datetime.fromisoformat("2030-01-07T00:00+09:00")
+    ]
+
+
+def test_each_release_trusts_a_calendar_as_far_as_its_last_sync_has_read(clients, release, env):
+    new, old = clients
+    fay = create_user(new, "fay")
+    work, far = f"/users/{fay}/calendars/work", 600 * 24  # hours
+
+    def sync(folder):
+        """Return the days that are covered, and the number of busy times."""
+        new("POST", f"{work}/refresh")
+        run_command(folder, "run_worker", "--once", **env)
+        stored = new("GET", work)
+        assert stored == old("GET", work)
+        start, end = (datetime.fromisoformat(stored["covers"][name]) for name in ("start", "end"))
+        return (end - start).days - 2, stored["busy_count"]  # without yesterday and today
+
+    with StubServer() as feed:
+        feed.behave = respond_with(calendar(event(0, 1), event(far, far + 1)), "200 OK", "text/calendar")
+        new("PUT", work, kind="feed", url=feed.url)
+
+        assert [sync(folder) for folder in (ROOT, release, ROOT)] == [(732, 2), (400, 1), (732, 2)]
+    new("DELETE", work)
+
+
+@pytest.mark.extended
+def test_user_whom_a_poll_leaves_out_is_told_so_and_keeps_her_time(clients, release, env, mail):
+    new, old = clients
+    dora = create_user(new, "dora")
+    token = run("user_service", "create_token", dora, **env).out.strip()
+    event_id = new("POST", "/events", **POLL, min_attendees=1)["id"]
+    path = f"/events/{event_id}"
+    new("PUT", f"{path}/people/Dora", token, email=dora)
+    new("PUT", f"{path}/people/Ben", intervals=MORNING)
+    new("PUT", "/bookings/interview", title="Interview", attendees=[dora], **SLOT)
+    new("PUT", f"{path}/slot", **SLOT)
+
+    assert send_emails(ROOT, env, mail) == [(dora, "Scheduled without you: Lunch")]
+
+    assert "Dora" in run_command(release, "show_event", event_id, **env)
+    assert "Lunch" in read_text(requests.get(f"{old.url}/event/{event_id}", headers=auth_headers(token), timeout=30))
+    assert "left out" in run_command(ROOT, "show_event", event_id, **env)
+
+    old("PATCH", path, title="Brunch")
+    assert send_emails(release, env, mail) == [(dora, "Brunch")]  # it invites everyone who has answered
+    new("PATCH", path, title="Supper")
+    assert send_emails(ROOT, env, mail) == [(dora, "Scheduled without you: Brunch")]  # and cancels that entry
+    assert "left out" in run_command(ROOT, "show_event", event_id, **env)
+    new("DELETE", "/bookings/interview")
+    assert new("GET", f"/users/{dora}/busy?start=2030-01-07&end=2030-01-08")["busy"] == []
+
+
+def test_data_folder_keeps_its_users_and_stays_protected(release, tmp_path):
+    settings = {"DATA_DIR": str(tmp_path), "WEB_CONCURRENCY": "1"}
+
+    def fetch_statuses(system):
+        """Return the status for a stranger, and for Ada."""
+        url = f"{system.users}/users/{ADA}"
+        return [requests.get(url, headers=headers, timeout=30).status_code for headers in ({}, auth_headers(token))]
+
+    def create_token(system, *options):
+        command = [sys.executable, "-m", "compose.launcher.cli", "user-service", "create_token", ADA, *options]
+        env = {name: value for name, value in os.environ.items() if name != "REDIS_URL"} | settings
+        return subprocess.check_output(command, cwd=system.code, env=env, text=True, timeout=TIMEOUT_SECONDS).strip()
+
+    with System(**settings, ACCESS="token") as new:
+        token = create_token(new, "--new-user=Ada")
+    assert (tmp_path / REDIS_PASSWORD_FILE).exists()
+
+    with OldSystem(release, **settings, ACCESS="token") as old:
+        assert fetch_statuses(old) == [401, 200]
+        token = create_token(old)
+
+    with System(**settings) as new:
+        assert fetch_statuses(new) == [401, 200]
