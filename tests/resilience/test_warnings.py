@@ -145,7 +145,7 @@ def test_redis_that_denies_a_command(command: str, tmp_path: Path) -> None:
 
 
 def test_documented_acl_is_sufficient(tmp_path: Path) -> None:
-    manual = (ROOT / "common/manual/operating/backups.md").read_text()
+    manual = (ROOT / "common/manual/operating/redis.md").read_text()
     (words,) = re.findall(r"^redis-cli acl setuser w2meet (.*?)^```", manual, re.MULTILINE | re.DOTALL)
     rights = shlex.split(words.replace("\\\n", " "))
     event = {"title": "Lunch", "timezone": "UTC", "dates": ["2030-01-07"], "start": "09:00", "end": "17:00"}
