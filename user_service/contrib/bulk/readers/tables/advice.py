@@ -2,10 +2,11 @@
 
 import shlex
 from collections.abc import Sequence
+from itertools import chain
 
 from user_service.contrib.bulk.models import ColumnChoices
 from user_service.contrib.bulk.readers.tables.columns import Column, Name, find_by_header
-from user_service.contrib.bulk.readers.tables.hour_values import has_range, is_clock_time
+from user_service.contrib.bulk.readers.tables.hour_values import TICKS, has_range, is_clock_time
 from user_service.contrib.bulk.readers.tables.timezones import parse_timezone
 from user_service.contrib.bulk.readers.tables.week_columns import WeekFinder
 from user_service.contrib.bulk.readers.tables.week_layouts import WeekLayout
@@ -16,7 +17,8 @@ FILL_DOWN = "If hours without a name and an email belong to the person above the
 TIMEZONE = "If the file gives no time zone for a new user, pass --timezone."
 LAYOUT = (
     "Hours need a row for each person or shift, with the times in the cells and the days in the same cells "
-    "(Mon-Fri 9-17), in the headers (Mon, or Mon start and Mon end), or in a column Day."
+    "(Mon-Fri 9-17), in the headers (Mon, or Mon start and Mon end), or in a column Day. "
+    "Columns for the days may also have an x, beside the times of the row's shift."
 )
 CLOCK = "If the workbook's times are on the 24-hour clock, so that 1:00 is at night, pass --24-hour."
 ABSENCES = (
@@ -28,6 +30,8 @@ LOST_DAY = (
     "To leave it out, pass --availability-column for each other column of hours, or --availability-column none."
 )
 _REPLACE = "Say what these cells mean (HOURS: '8-12, 14-18' or off; TIME: 8:00 or 8:15; ZONE: Europe/Berlin):"
+_TICKS = "    This makes each day with {} free at its row's times in {}. Do not choose it if that marks days off."
+_SHIFT = "If ticks stand for the times in another column of their row, name that column in --availability-column."
 _CUT_WEEK = " If a week is cut at a separator, put quotes around it."
 _MAX_SAMPLE_LENGTH = 40
 _MAX_CANDIDATES = 10  # for each option
@@ -69,6 +73,8 @@ def format_options(
         for layout in layouts:
             chosen = layout.columns[:1] if finder.choose(layout.columns[:1]) == layout else layout.columns
             lines.append(_format_option(columns, "availability", chosen, layout.columns))
+            if layout.shift:
+                lines.append(_TICKS.format(" or ".join(sorted(layout.ticks)), _format_headers([*chain(*layout.shift)])))
         lines.append(f"  {f'--availability-column {NO_COLUMN}':<44} to import no hours")
     if zones:
         lines.append("If one of these columns has the users' own time zones, choose it:")
@@ -92,6 +98,7 @@ def format_replacements(
             kinds |= {cell: "TIME" if is_clock_time(cell) else "HOURS" for cell in week.find_unclear_cells(row)}
     cells = [cell for cell in kinds if cell not in choices.replacements and cell.replace("\n", "").isprintable()]
     lines = [f"  --replace {shlex.quote(cell)} {kinds[cell]}" for cell in cells[:_MAX_CANDIDATES]]
+    lines += [_SHIFT] if week and not (week.shift or week.is_one_cell) and TICKS & set(map(str.lower, cells)) else []
     return [_REPLACE, *lines] if lines else []
 
 

@@ -34,6 +34,8 @@ _BARE_TIME = re.compile(_TIME, re.IGNORECASE)
 _MONTH = "(?:Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec)"
 _DATE = re.compile(rf"\d[-./]\d\d?[-./]\d|\d\d?/\d\d?|\d[- ]{_MONTH}|\b{_MONTH}[a-z]* \d")
 _DAY_OFF = re.compile(r"(?:day )?off|none|closed|n/a|(?:not |un)available|[-\u2010-\u2015\u2212]+", re.IGNORECASE)
+TICKS = frozenset({"x", "✓", "✔", "✔️", "✅", "☑", "yes", "y", "true", "1", "ja", "oui", "sí"})
+NO_TICKS = frozenset({"☐", "no", "n", "false", "0", "nein", "non"})
 
 # After other digits, a range is the end of a phone number: "+49 30 1234-56".
 _STRAY_RANGE = r"(?<!\S)(?<!\d )(?<!\d\) )[\d.:]{1,5} ?[-–] ?\d\d?(?![\d-])"

@@ -42,7 +42,9 @@ class WeekFinder:
         self._words = {column: words for column, (_, words) in zip(self._columns, headers, strict=True)}
         self._labels = {column: _END.sub("", _START.sub("", words)).strip() for column, words in self._words.items()}
         weeks = [column for column in self._columns if _holds_weeks(column) and not self._days[column]]
-        layouts = [*(WeekLayout({"": [(column,)]}) for column in weeks), *self._find_grids(), *self._find_shifts(weeks)]
+        times = [column for column in self._columns if not self._days[column] and column not in weeks]
+        layouts = [*(WeekLayout({"": [(column,)]}) for column in weeks), *self._find_grids(times)]
+        layouts += self._find_shifts(times)
         self.listed = list(filter(self._is_listed, layouts))
         self.layouts = sorted(layouts, key=lambda layout: (layout not in self.listed, -len(layout.columns)))
 
@@ -52,6 +54,8 @@ class WeekFinder:
         alike = [column for column in self._columns if self._days[column] and self._labels[column] in labels]
         exact = self._build(sorted({*chosen, *alike}, key=lambda column: column.index))
         larger = [layout for layout in self.layouts if set(chosen) <= set(layout.columns)]
+        # Only an option that names the shift confirms that the ticks stand for it.
+        larger = [layout for layout in larger if not layout.shift or not all(map(self._days.get, chosen))]
         if exact.day_columns and exact.has_any_hours:
             return exact
         return min(larger, key=lambda layout: (layout not in self.listed, len(layout.columns)), default=exact)
@@ -69,14 +73,26 @@ class WeekFinder:
                 return column
         return None
 
-    def _find_grids(self) -> list[WeekLayout]:
+    def _find_grids(self, times: list[Column]) -> list[WeekLayout]:
         """Return the layouts with weekdays in their headers. Only a listed one may lack a day that another has."""
-        grids = [self._build(group) for group in self._group([each for each in self._columns if self._days[each]], [])]
+        days = [column for column in self._columns if self._days[column]]
+        grids = [self._build(group) for group in self._group(days, [])]
+        if ticked := [self._build(group) for group in self._group(times, days)] if self._find_ticks(days) else []:
+            cells = [cell for column in days for cell in column.values]
+            has_more_ticks = sum(cell.lower() in values.TICKS for cell in cells) >= sum(map(values.has_range, cells))
+            grids = ticked if has_more_ticks else grids + ticked
         day_count = max((len(grid.times_by_days) for grid in grids), default=0)
         return [grid for grid in grids if len(grid.times_by_days) == day_count or self._is_listed(grid)]
 
-    def _find_shifts(self, weeks: list[Column]) -> list[WeekLayout]:
-        times = [column for column in self._columns if not self._days[column] and column not in weeks]
+    def _find_ticks(self, columns: list[Column]) -> frozenset[str]:
+        """Return the ticks in a single column for each of several days. Beside another tick, an x may mean no."""
+        days = [self._days[column] for column in columns]
+        if not 1 < len(days) == len(set(days)) or any(_DAYS_OFF.search(column.words) for column in columns):
+            return frozenset()
+        ticks = values.TICKS & {cell.lower() for column in columns for cell in column.values}
+        return ticks - {"x"} if ticks - {"x", "1"} else ticks  # a 1 may be in a row of totals
+
+    def _find_shifts(self, times: list[Column]) -> list[WeekLayout]:
         groups = {days: self._group(times, [days]) for days in self.day_columns}
         used = {column for found in groups.values() for group in found for column in group}
         repeated = self._build([*self.day_columns, *(column for column in times if column in used)])
@@ -92,12 +108,12 @@ class WeekFinder:
         groups: list[list[Column]] = []
         unpaired = []  # such as "Earliest" and "Latest"
         for group in by_words.values():
-            layout = self._build(days + group)
-            if layout.has_any_hours or (self._is_listed(layout) and any(column.has_errors for column in group)):
+            has_failed = any(column.has_errors for column in group) and self._is_listed(self._build(days + group))
+            if self._build(group).has_any_hours or has_failed:
                 groups.append(group)
             elif any(values.is_clock_time(cell) for column in group for cell in column.values):
                 unpaired += group
-        if unpaired and self._build(days + unpaired).has_any_hours:
+        if unpaired and self._build(unpaired).has_any_hours:
             groups.append(unpaired)
         union = [column for column in columns if any(column in group for group in groups)]
         are_valid = [any(map(self._build(days + each).is_valid, each[0].sample)) for each in [union, *groups] if each]
@@ -114,13 +130,16 @@ class WeekFinder:
                 nearest = [days for days in day_columns if days.index < column.index][-1:] or day_columns
                 by_days[nearest[0] if nearest else self._days.get(column, "")].append(column)
         times_by_days = {days: _pair(group) for days, group in by_days.items()}
+        ticks = self._find_ticks([column for column in columns if self._days.get(column)])
+        if ticks and "" in by_days and not any(map(_holds_weeks, by_days[""])):
+            return WeekLayout(times_by_days, times_by_days.pop(""), ticks)
         return WeekLayout(times_by_days or {"": [(column,) for column in columns]})
 
     def _is_listed(self, layout: WeekLayout) -> bool:
         words = [self._words.get(column, column.words).replace(" ", "") for column in layout.columns]
         if layout.is_one_cell:
             return is_free_time(layout.columns[0]) or bool(_OTHER_HOURS.fullmatch(words[0]))
-        return all(_SHIFT.fullmatch(word) or not (word or layout.day_columns) for word in words)
+        return not layout.shift and all(_SHIFT.fullmatch(word) or not (word or layout.day_columns) for word in words)
 
 
 def is_free_time(column: Column) -> bool:

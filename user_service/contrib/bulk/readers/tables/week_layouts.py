@@ -2,7 +2,7 @@
 
 import re
 from collections.abc import Iterable
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from functools import cached_property, lru_cache
 from itertools import chain
 
@@ -21,9 +21,14 @@ _RANGE_SEPARATOR = re.compile(r"(?<=[\dm]) ?[/+|] ?(?=\d)", re.IGNORECASE)
 
 @dataclass(frozen=True)
 class WeekLayout:
-    """Columns of times by their days: those in their header, the column that has them, or "" if the cells do."""
+    """Columns of times by their days: those in their header, the column that has them, or "" if the cells do.
+
+    With a `shift`, the days may have one of the `ticks` in place of times. It stands for the row's times in that shift.
+    """
 
     times_by_days: dict[str | Column, list[Times]]
+    shift: list[Times] = field(default_factory=list)
+    ticks: frozenset[str] = frozenset()
 
     @cached_property
     def day_columns(self) -> list[Column]:
@@ -31,7 +36,7 @@ class WeekLayout:
 
     @cached_property
     def columns(self) -> list[Column]:
-        return self.day_columns + [column for times in chain(*self.times_by_days.values()) for column in times]
+        return self.day_columns + list(chain(*self.shift, *chain(*self.times_by_days.values())))
 
     @cached_property
     def is_one_cell(self) -> bool:
@@ -43,7 +48,7 @@ class WeekLayout:
 
     def has_hours(self, cells: list[str]) -> bool:
         """Equal numbers below a start and an end are counts."""
-        all_times = chain(*self.times_by_days.values())
+        all_times = chain(self.shift, *self.times_by_days.values())
         return any(values.has_range("-".join(dict.fromkeys(cells[c.index] for c in times))) for times in all_times)
 
     def may_be_shift(self, cells: list[str]) -> bool:
@@ -60,7 +65,8 @@ class WeekLayout:
     def _is_clear(self, cell: str) -> bool:
         week = cell if self.is_one_cell else f"Mon {_RANGE_SEPARATOR.sub(', ', cell)}"
         is_quarter = values.is_time(cell) and not _ODD_MINUTES.search(cell)
-        return is_quarter or values.is_day_off(cell) or can_parse(parse_hours, week)
+        is_mark = bool(self.shift) and cell.lower() in self.ticks | values.NO_TICKS
+        return is_mark or is_quarter or values.is_day_off(cell) or can_parse(parse_hours, week)
 
     def needs_24_hour_clock(self, cells: list[str]) -> bool:
         """Return whether a row is valid only if a time such as 6:00 means 06:00."""
@@ -74,6 +80,10 @@ class WeekLayout:
         entries = []
         for key, all_times in self.times_by_days.items():
             times = _join_times(all_times, cells)
+            if self.shift and times.lower() in values.NO_TICKS:
+                continue
+            if times.lower() in self.ticks and (times := _join_times(self.shift, cells)) in ("", "off"):
+                raise ValueError(f"{key} is ticked, but the row has no shift. Write its times.")
             days = key if isinstance(key, str) else _parse_days(cells[key.index], times)
             if times and not (days or values.has_days_with_times(times)):
                 raise ValueError(f"{times!r} has no day. Write a weekday in its header, or in a column of days.")

@@ -15,7 +15,7 @@ from xml.etree.ElementTree import ParseError
 from user_service.contrib.bulk.exceptions import FileFormatError
 from user_service.contrib.bulk.models import ColumnChoices, ImportFile
 from user_service.contrib.bulk.readers.tables.csv import preview_advice, read_tables
-from user_service.contrib.bulk.readers.tables.hour_values import find_weekdays, has_range, is_day_off, is_time
+from user_service.contrib.bulk.readers.tables.hour_values import TICKS, find_weekdays, has_range, is_day_off, is_time
 from user_service.contrib.bulk.readers.tables.sheet_scan import MAX_MIB, SheetScan, scan_sheets
 from user_service.contrib.bulk.readers.tables.table import HEAD_ROWS, CSVRow, build_row, rate_as_list
 from user_service.contrib.bulk.readers.values import NO_RESULT
@@ -90,7 +90,7 @@ def _iter_rows(sheet: Any, scan: SheetScan, is_24_hour: bool) -> Iterator[CSVRow
         while waiting and waiting[-1][0][0] <= index:
             (_, left), (bottom, right) = waiting.pop()
             text = "".join(cells[left : left + 1]).strip()
-            is_hours = has_range(text) or is_time(text) or is_day_off(text)
+            is_hours = has_range(text) or is_time(text) or is_day_off(text) or text.lower() in TICKS
             is_day = left > 0 and find_weekdays(text) and "@" not in "".join(cells)
             columns = range(left, min(right + 1, len(cells)))
             merged += [(bottom, c, text) for c in columns if c == left or is_day or (is_hours and c in with_header)]
