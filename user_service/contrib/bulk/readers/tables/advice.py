@@ -29,7 +29,7 @@ LOST_DAY = (
     "The hours in column {number}, {header!r}, would be lost. Give it a header such as Tuesday or Mon end. "
     "To leave it out, pass --availability-column for each other column of hours, or --availability-column none."
 )
-_REPLACE = "Say what these cells mean (HOURS: '8-12, 14-18' or off; TIME: 8:00 or 8:15; ZONE: Europe/Berlin):"
+_MEANINGS = {"HOURS": "'8-12, 14-18' or off", "WEEK": "'Mon-Fri 8-12; Sat 9-11'", "TIME": "8:15", "ZONE": "Asia/Tokyo"}
 _TICKS = "    This makes each day with {} free at its row's times in {}. Do not choose it if that marks days off."
 _SHIFT = "If ticks stand for the times in another column of their row, name that column in --availability-column."
 _CUT_WEEK = " If a week is cut at a separator, put quotes around it."
@@ -95,11 +95,13 @@ def format_replacements(
     kinds = {cell: "ZONE" for cell in zone.values if not can_parse(parse_timezone, cell)} if zone else {}
     for row in week.columns[0].sample if week else ():
         if week and (any(row[column.index] for column in own) or week.may_be_shift(row)):
-            kinds |= {cell: "TIME" if is_clock_time(cell) else "HOURS" for cell in week.find_unclear_cells(row)}
+            for cell in week.find_unclear_cells(row):
+                kinds[cell] = "WEEK" if week.is_one_cell else "TIME" if is_clock_time(cell) else "HOURS"
     cells = [cell for cell in kinds if cell not in choices.replacements and cell.replace("\n", "").isprintable()]
     lines = [f"  --replace {shlex.quote(cell)} {kinds[cell]}" for cell in cells[:_MAX_CANDIDATES]]
     lines += [_SHIFT] if week and not (week.shift or week.is_one_cell) and TICKS & set(map(str.lower, cells)) else []
-    return [_REPLACE, *lines] if lines else []
+    examples = "; ".join(f"{kind}: {_MEANINGS[kind]}" for kind in sorted(set(kinds.values())))
+    return [f"Say what these cells mean ({examples}):", *lines] if lines else []
 
 
 def has_open_shifts(week: WeekLayout, own: list[Column]) -> bool:

@@ -148,3 +148,9 @@ def test_row_of_totals_with_a_name_is_invalid_and_costs_nobody(client):
 
     assert "Bad lines: 1." in err
     assert get_week(client) == "mon 09:00-12:00; tue 09:00-12:00"
+
+
+def test_cell_with_a_whole_week_is_offered_an_example_with_days(client):
+    message = import_table("Availability / Mon 2-6", code=1)
+
+    assert "(WEEK: 'Mon-Fri 8-12; Sat 9-11'):\n  --replace 'Mon 2-6' WEEK" in message
