@@ -11,9 +11,7 @@ from rest_framework.exceptions import ParseError
 from user_service.contrib.bulk.hours import add_hours, to_bitmask
 from user_service.contrib.bulk.models import Hours, ImportRow
 from user_service.contrib.bulk.readers.rows import build_error_row
-from user_service.contrib.bulk.services import BATCH_SIZE
-from user_service.models import decode_user
-from user_service.store import users
+from user_service.contrib.bulk.services import BATCH_SIZE, get_users
 
 _WORD = re.compile(r"\w+")
 
@@ -83,7 +81,8 @@ class People:
         file: a couple may share a home address. A row that repeats an earlier email under another name is rejected.
         """
         while batch := list(islice(rows, BATCH_SIZE)):
-            stored_keys = _get_stored_name_keys([email for row in batch if row.other_emails for email in row.emails])
+            stored = get_users([email for row in batch if row.other_emails for email in row.emails])
+            stored_keys = {email: _build_name_key(user.name) for email, user in stored.items()}
             named = [row for row in batch if row.values] if stored_keys else []
             offered_by = {(email, _build_name_key(row.values.get("name", ""))) for row in named for email in row.emails}
             for row in batch:
@@ -125,11 +124,6 @@ class People:
             self._bad_lines.pop(email, None)
         if row.warnings:
             yield ImportRow(row.line, warnings=row.warnings)
-
-
-def _get_stored_name_keys(emails: list[str]) -> dict[str, str]:
-    records = zip(emails, users.get_records(emails), strict=True)
-    return {email: _build_name_key(decode_user(email, record).name) for email, record in records if record}
 
 
 def _build_name_key(name: str) -> str:

@@ -114,7 +114,7 @@ class ColumnChoices:
     is_24_hour: bool = False
     replacements: dict[str, str] = field(default_factory=dict)
     default_timezone: str = field(default="", compare=False)  # unlike the others, it applies to every format
-    find_new_users: Callable[[list[str]], set[str]] = field(default=set, compare=False)  # those who would get it
+    get_kept_timezones: Callable[[list[str]], dict[str, str]] | None = field(default=None, compare=False)
 
 
 @dataclass(frozen=True, slots=True)

@@ -53,10 +53,14 @@ def iter_batches(rows: Iterable[ImportRow]) -> Iterator[list[ImportRow]]:
     yield list(batch.values())
 
 
-def find_new_users(emails: list[str]) -> set[str]:
-    """Return the emails of those who have no time zone to keep."""
-    pairs = zip(emails, users.get_records(emails), strict=True)
-    return {email for email, record in pairs if record is None or _counts_as_new(decode_user(email, record))}
+def get_users(emails: list[str]) -> dict[str, User]:
+    records = zip(emails, users.get_records(emails), strict=True)
+    return {email: decode_user(email, record) for email, record in records if record}
+
+
+def get_kept_timezones(emails: list[str]) -> dict[str, str]:
+    """Return the time zones that users keep if a file gives none. Those who count as new are omitted."""
+    return {email: user.timezone for email, user in get_users(emails).items() if not _counts_as_new(user)}
 
 
 def _counts_as_new(user: User) -> bool:

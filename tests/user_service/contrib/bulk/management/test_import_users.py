@@ -263,10 +263,7 @@ def test_contacts_without_an_email_are_counted(import_lines: Import) -> None:
     assert result == (
         0,
         "created 1, updated 0, unchanged 0, bad 0\n",
-        (
-            "Read from line 5: Bob <bob@example.org>, UTC if new, no hours\n"
-            "Contacts left out because they have no email: 2.\n"
-        ),
+        "Read from line 5: Bob <bob@example.org>, UTC, no hours\nContacts left out because they have no email: 2.\n",
     )
     assert json.loads(import_lines(*lines, options=("--json",)).out)["without_email"] == 2
 
@@ -289,7 +286,7 @@ def test_new_users_without_a_name_get_the_local_part_of_their_email(
     result = import_lines("Email address,Nickname", "ann@example.org,", "bob.baker@example.org,")
 
     assert (result.code, result.out) == (0, "created 1, updated 0, unchanged 1, bad 0\n")
-    assert "Read from line 3: (no name) <bob.baker@example.org>, UTC if new, no hours\n" in result.err
+    assert "Read from line 3: (no name) <bob.baker@example.org>, UTC, no hours\n" in result.err
     assert client.get("/users/bob.baker@example.org").json()["name"] == "bob.baker"
     assert client.get("/users/ann@example.org").json() == ann
 

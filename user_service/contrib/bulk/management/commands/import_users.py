@@ -136,7 +136,7 @@ class Command(ServiceCommand):
         shown: Counter[int] = Counter()
         for batch in services.iter_batches(self._filter_valid_rows(progress.track(people, description="Users"))):
             unzoned = [row.email for row in batch if row.needs_timezone and row.has_hours_without_timezone]
-            rejected = set() if self.timezone else services.find_new_users(unzoned)
+            rejected = set() if self.timezone else set(unzoned).difference(services.get_kept_timezones(unzoned))
             for row in batch:
                 if row.email in rejected:
                     self._report_errors(row.line, [{"field": "timezone", "message": NO_TIMEZONE, "code": "required"}])
@@ -148,7 +148,8 @@ class Command(ServiceCommand):
 
     def _show_user(self, row: ImportRow) -> None:
         name = row.values.get("name", "(no name)")
-        zone = row.values.get("timezone", f"{self.timezone or DEFAULT_TIMEZONE} if new")
+        kept = services.get_kept_timezones([row.email]).get(row.email)
+        zone = row.values.get("timezone") or kept or self.timezone or DEFAULT_TIMEZONE
         week = format_bitmask(row.values["week"]) if "week" in row.values else "no hours"
         self.warn(f"Read from line {row.line}: {name} <{row.email}>, {zone}, {week}")
 
@@ -235,7 +236,7 @@ def _read(file: BufferedReader, options: dict[str, Any], progress: Progress) -> 
         is_24_hour=options["24_hour"],
         replacements=dict(options["replace"]),
         default_timezone=options["timezone"] and parse_timezone(options["timezone"]),
-        find_new_users=services.find_new_users,
+        get_kept_timezones=services.get_kept_timezones,
     )
     if size := file.seekable() and os.fstat(file.fileno()).st_size:  # unknown for a pipe
         file = BufferedReader(cast("RawIOBase", progress.wrap_file(file, size, description="File")))

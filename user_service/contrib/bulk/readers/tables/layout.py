@@ -1,5 +1,6 @@
 """Select the columns of a table to import: those that the user has chosen, or else those that are detected."""
 
+from dataclasses import replace
 from typing import NamedTuple
 
 from user_service.contrib.bulk.exceptions import FileFormatError
@@ -8,7 +9,7 @@ from user_service.contrib.bulk.readers.tables import advice, week_columns
 from user_service.contrib.bulk.readers.tables.columns import Column, Name, find_by_header, find_names
 from user_service.contrib.bulk.readers.tables.headers import NAME_KINDS, Role, parse_header
 from user_service.contrib.bulk.readers.tables.people import Person, find_email_columns, find_owner, select_person
-from user_service.contrib.bulk.readers.tables.table import Table
+from user_service.contrib.bulk.readers.tables.table import SAMPLE_ROWS, Table
 from user_service.contrib.bulk.readers.tables.timezones import find_timezone_columns
 from user_service.contrib.bulk.readers.tables.week_layouts import WeekLayout
 
@@ -43,6 +44,8 @@ class Layout(NamedTuple):
 
 def select_layout(table: Table, choices: ColumnChoices) -> Layout:
     """Select the columns to import. If they are missing or in doubt, raise a FileFormatError with the candidates."""
+    if len(table.first_rows) == SAMPLE_ROWS:  # new users may follow, even if all of these are known
+        choices = replace(choices, get_kept_timezones=None)
     # The cells of a row that is wider than the header may be in the wrong columns.
     rows = [row for row in table.first_rows if row.width <= table.header.width] or table.first_rows
     sample = [row.cells + [""] * len(table.header.cells) for row in rows]

@@ -12,9 +12,9 @@ from user_service.contrib.bulk.readers.tables import hour_values
 from user_service.contrib.bulk.readers.tables.headers import NAME_KINDS, Role, parse_header
 from user_service.contrib.bulk.readers.values import is_email_list
 
-_SAMPLE_ROWS = 100
+SAMPLE_ROWS = 100
 _HEADER_SEARCH_ROWS = 30
-HEAD_ROWS = _HEADER_SEARCH_ROWS + _SAMPLE_ROWS
+HEAD_ROWS = _HEADER_SEARCH_ROWS + SAMPLE_ROWS
 _DELIMITERS = ",;\t|"
 _DELIMITER_LINE = re.compile(r"sep=([,;|\t])\s*", re.IGNORECASE)  # an Excel convention
 _NO_HEADER_MESSAGE = (
@@ -61,7 +61,7 @@ def iter_tables(all_rows: Iterator[CSVRow]) -> Iterator[Table]:
     """Yield at least one table. Raise FileFormatError if the file has no header."""
     for header, group in groupby(_assign_headers(*_read_first_header(all_rows)), key=itemgetter(0)):
         rows = map(itemgetter(1), islice(group, 1, None))
-        yield Table(header, list(islice(rows, _SAMPLE_ROWS)), rows)
+        yield Table(header, list(islice(rows, SAMPLE_ROWS)), rows)
 
 
 def _assign_headers(header: CSVRow, parts: list[list[str]], rows: Iterator[CSVRow]) -> Iterator[tuple[CSVRow, CSVRow]]:

@@ -47,7 +47,8 @@ def _holds_other_cities(column: Column, listed: Column | None, emails: list[Colu
     elsewhere = {city for city, zone in zones.items() if not timezones.has_same_current_rule(zone, default)}
     rows = [row for row in column.sample if row[column.index] in elsewhere and not (listed and row[listed.index])]
     addresses = [address for row in rows for address in extract_emails(row[email.index] for email in emails)[:1]]
-    return bool(choices.find_new_users([parse_email(address) for address in addresses if is_valid_email(address)]))
+    parsed = {parse_email(address) for address in addresses if is_valid_email(address)}
+    return bool(parsed.difference(choices.get_kept_timezones(list(parsed)) if choices.get_kept_timezones else ()))
 
 
 def _holds_timezones(column: Column) -> bool:

@@ -191,3 +191,21 @@ def test_column_time_zone_is_offered_before_a_column_of_cities(client):
     import_lines(*lines, options=get_offered_options(import_lines(*lines, code=1)))
 
     assert get_timezone(client) == "Asia/Tokyo"
+
+
+def test_column_of_cities_stops_an_import_whose_new_user_follows_100_known_ones(client):
+    known = [f"Bo Berg,bo{number}@example.org,Berlin,Mon 9-12" for number in range(100)]
+    header, options = "Name,Email,Office,Availability", ["--timezone", "Europe/London"]
+    import_lines(header, *known, options=["--timezone-column", "Office"])
+
+    assert "--timezone-column Office" in import_lines(header, *known, "IDA,Sydney,Mon 9-12", options=options, code=1)
+
+
+def test_preview_shows_the_time_zone_that_each_user_will_have(client, ann):
+    import_lines("Name,Email", "IDA")
+    lines = "Name,Email,Availability", "IDA,Mon 9-12", "Ann,ann@example.org,Mon 9-12"
+
+    err = import_lines(*lines, options=["--timezone", "Europe/London"])
+
+    assert "<ida@example.org>, Europe/London, Mon" in err
+    assert "<ann@example.org>, Europe/Berlin, Mon" in err
