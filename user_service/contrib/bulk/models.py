@@ -152,11 +152,3 @@ class DryRunState:
 
     users: dict[str, User] = field(default_factory=dict)
     calendars: dict[str, CalendarsByName] = field(default_factory=dict)
-
-
-@dataclass(frozen=True, slots=True)
-class UserExport:
-    """A user and their pushed calendars. Other calendars are not exported, because they contain credentials."""
-
-    user: User
-    calendars: dict[str, PushedCalendar]

@@ -7,7 +7,7 @@ from typing import Any
 
 from common.domain.timezones import DEFAULT_TIMEZONE
 from user_service.contrib.bulk.hours import format_bitmask
-from user_service.contrib.bulk.models import CalendarsByName, Change, DryRunState, ImportResult, ImportRow, UserExport
+from user_service.contrib.bulk.models import CalendarsByName, Change, DryRunState, ImportResult, ImportRow
 from user_service.contrib.calendars import services as calendar_services
 from user_service.contrib.calendars import store as calendar_store
 from user_service.contrib.calendars.models import RESERVATIONS_CALENDAR, Calendar, CalendarKind, PushedCalendar
@@ -22,14 +22,14 @@ _INTERVALS_PER_USER = 100  # storing this many busy intervals takes as long as s
 _TIMESTAMPS = ("created_at", "updated_at")  # the report names every other field that the serializer accepts
 
 
-def iter_exports() -> Iterator[UserExport]:
-    """Yield all users, ordered by email."""
+def iter_exports() -> Iterator[tuple[User, dict[str, PushedCalendar]]]:
+    """Yield all users, ordered by email, with their pushed calendars. Other calendars contain credentials."""
     for page in users.iter_pages(BATCH_SIZE):
         # Remove deleted users from sharing lists. An export has no user ids, so after an import such an entry would
         # grant access to the next owner of the email.
         for user in hide_deleted_users(page):
             if not user.sync_status:  # the user has never had a calendar
-                yield UserExport(user, {})
+                yield user, {}
                 continue
             try:
                 current_user, calendars = calendar_store.get_user_calendars(user.email)
@@ -37,7 +37,7 @@ def iter_exports() -> Iterator[UserExport]:
                 continue
             calendars.pop(RESERVATIONS_CALENDAR, None)  # derived from events, which are not exported
             pushed = {name: content for name, content in _get_contents(calendars).items() if content is not None}
-            yield UserExport(replace(current_user, sharing=user.sharing), pushed)
+            yield replace(current_user, sharing=user.sharing), pushed
 
 
 def iter_batches(rows: Iterable[ImportRow]) -> Iterator[list[ImportRow]]:

@@ -13,7 +13,6 @@ ENCODING_REMEDY = (
     "windows-1253 (Greek), windows-1254 (Turkish), windows-1255 (Hebrew), windows-1256 (Arabic), "
     "windows-1257 (Baltic), cp932 (Japanese), cp949 (Korean), gbk or cp950 (Simplified or Traditional Chinese)."
 )
-NOT_UTF_8_MESSAGE = "This is not UTF-8. Save the file as UTF-8, or pass its code page with --encoding."
 
 
 def decode_file(file: io.BufferedReader, encoding: str | None = None) -> io.TextIOWrapper:

@@ -7,7 +7,6 @@ from rest_framework.exceptions import APIException, ParseError
 from common.api.emails import is_valid_email, parse_email
 from common.exceptions import flatten_errors
 from user_service.contrib.bulk.models import ImportRow
-from user_service.contrib.bulk.readers.encoding import NOT_UTF_8_MESSAGE
 from user_service.contrib.bulk.serializers import UserImportSerializer
 
 
@@ -17,7 +16,8 @@ def validate_row(line: int, serializer: UserImportSerializer, parse: Callable[[]
         row = parse()
         row.values = serializer.run_validation(row.values)
     except UnicodeEncodeError:
-        return build_error_row(line, ParseError(NOT_UTF_8_MESSAGE))
+        message = "This is not UTF-8. Save the file as UTF-8, or pass its code page with --encoding."
+        return build_error_row(line, ParseError(message))
     except APIException as exc:
         return build_error_row(line, exc)
     row.other_emails = [parse_email(email) for email in row.other_emails if is_valid_email(email)]

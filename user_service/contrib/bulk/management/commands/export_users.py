@@ -5,7 +5,7 @@ from typing import Any
 
 from common.management.base import ServiceCommand
 from user_service.contrib.bulk import services
-from user_service.contrib.bulk.serializers import UserExportSerializer
+from user_service.contrib.bulk.serializers import serialize_export
 from user_service.store import users
 
 
@@ -20,8 +20,7 @@ class Command(ServiceCommand):
     )
 
     def handle(self, *args: Any, **options: Any) -> None:
-        serializer = UserExportSerializer()
         with self.progress() as progress:
             for export in progress.track(services.iter_exports(), total=users.count(), description="Users"):
                 # Without spaces, even the longest possible line is within the limit of import_users.
-                self.stdout.write(json.dumps(serializer.to_representation(export), separators=(",", ":")))
+                self.stdout.write(json.dumps(serialize_export(*export), separators=(",", ":")))
