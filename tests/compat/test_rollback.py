@@ -23,7 +23,7 @@ from tests.support.system.releases import PREVIOUS_RELEASE, OldService, OldSyste
 from tests.support.system.servers import HOST, ROOT, TIMEOUT_SECONDS, Redis, Service, System, eventually
 from tests.support.system.worker import Worker
 from tests.support.users import factories
-from user_service.contrib.pages.cookies import KEY_COOKIES
+from user_service.contrib.pages.cookies import KEY_COOKIE
 from user_service.store import keys
 
 pytestmark = pytest.mark.long
@@ -123,10 +123,10 @@ def test_participant_who_has_declined_is_required_again_when_he_returns(clients)
     new("DELETE", f"{path}/people/Ben", key)
 
     assert [person["name"] for person in old("PATCH", path, title="Brunch")["people"]] == ["Cleo"]
-    assert "Brunch" in read_text(requests.get(old.url + page, cookies={KEY_COOKIES[0]: key}, timeout=30))
+    assert "Brunch" in read_text(requests.get(old.url + page, cookies={KEY_COOKIE: key}, timeout=30))
 
     with requests.Session() as browser:
-        browser.cookies.set(KEY_COOKIES[0], key)
+        browser.cookies.set(KEY_COOKIE, key)
         form = read_form(browser.get(new.url + page)) | {"rejoin": "Ben"}
         assert browser.post(f"{new.url}{page}/people", form, allow_redirects=False).is_redirect
     assert {person["name"]: person["required"] for person in new("GET", path)["people"]} == {"Ben": True, "Cleo": False}
