@@ -46,7 +46,15 @@ def main() -> None:
     from user_service.contrib.calendars.models import RESERVATIONS_CALENDAR, Calendar, TentativePolicy  # noqa: PLC0415
     from user_service.contrib.calendars.services import save_busy_times  # noqa: PLC0415
     from user_service.contrib.meetings.identifiers import NO_KEY, derive_booking_event_id  # noqa: PLC0415
-    from user_service.contrib.meetings.models import ApiBooking, Event, EventAggregate, Participant  # noqa: PLC0415
+    from user_service.contrib.meetings.models import (  # noqa: PLC0415
+        ApiBooking,
+        Event,
+        EventAggregate,
+        LocalHours,
+        Owner,
+        Participant,
+        Week,
+    )
     from user_service.contrib.meetings.store.hashes import build_save_commands, diff_fields  # noqa: PLC0415
     from user_service.store import users  # noqa: PLC0415
     from user_service.store.connection import run_all  # noqa: PLC0415
@@ -66,9 +74,12 @@ def main() -> None:
         unsaved = EventAggregate(
             Event(id=event_id, created_at=now, key_digest=NO_KEY, title="Visit", origin=origin, slot=slot)
         )
-        hours = {day.isoformat(): week.ALL_DAY for day in origin.to_poll(slot).dates}
-        blank = Participant(name="", key_digest=NO_KEY, responded_at=now, hours=hours)
-        participants = {each: replace(blank, name=each, email=each, user_id=user_ids[each]) for each in attendees}
+        seen = LocalHours({day.isoformat(): week.ALL_DAY for day in origin.to_poll(slot).dates}, "UTC")
+        blank = Participant(name="", key_digest=NO_KEY, responded_at=now)
+        participants = {
+            each: replace(blank, name=each, answer=Week(owner=Owner(user_ids[each], each), seen=seen))
+            for each in attendees
+        }
         saved = replace(unsaved, participants=participants, revision=1, changed_at=int(now.timestamp()))
         commands += build_save_commands(unsaved, saved, diff_fields(unsaved, saved))
         for each in attendees:

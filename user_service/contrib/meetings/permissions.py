@@ -101,8 +101,8 @@ class Credentials:
         ):
             return True
         caller = self.own_caller
-        if participant.owner_id and not participant.is_user:
-            return caller is not None and caller.has_scope(Scope.SELF) and caller.user_id == participant.owner_id
+        if participant.marks and participant.owner:
+            return caller is not None and caller.has_scope(Scope.SELF) and caller.user_id == participant.owner.id
         is_caller = caller is not None and participant.is_user and caller.is_self(participant.email)
         was_booked_by_other = participant.key_digest == NO_KEY + participant.user_id
         is_visitor = was_booked_by_other and participant.email in (self.visitor_email, self.notification_email)

@@ -14,7 +14,7 @@ from tests.support.pages.event_pages import extract_link_path
 from tests.support.pages.parsing import read_form
 from tests.support.system.servers import eventually
 from user_service.contrib.meetings import store as event_store
-from user_service.contrib.meetings.models import Owner
+from user_service.contrib.meetings.models import Marks, Owner
 from user_service.store import keys, users
 from user_service.store.connection import command, run
 
@@ -356,7 +356,9 @@ def test_new_dates_have_the_language_of_the_last_login_and_another_login_does_no
     owner = Owner(user.id, user.email)
     event_store.update(
         lunch.path.removeprefix("/events/"),
-        lambda aggregate: aggregate.with_participant("Ann", aggregate.get_participant("Ann").with_owner(owner)),
+        lambda aggregate: aggregate.with_participant(
+            "Ann", aggregate.get_participant("Ann").with_answer(Marks(owner=owner))
+        ),
     )
 
     api_request("PATCH", lunch.path, {"dates": ["2030-01-08", "2030-01-09", "2030-01-10"]}, lunch.key)

@@ -84,7 +84,7 @@ class ParticipantView(EventBaseView):
                 _, participant = get_participant(event_id, validate_path_param("name", NameField(), name), credentials)
             except UnknownParticipant:
                 return {}
-            return {"timezone": participant.timezone} if participant.is_user else {}
+            return {"timezone": participant.answer.timezone} if participant.is_user else {}
 
         values = ResponseInputSerializer.parse(request.data, get_current=get_current)
         name = validate_path_param("name", NewNameField(), name)

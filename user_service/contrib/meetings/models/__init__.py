@@ -5,6 +5,7 @@ number of quarter hours since midnight.
 """
 
 from user_service.contrib.meetings.models.aggregate import CanceledMeeting, EventAggregate
+from user_service.contrib.meetings.models.answers import CURRENT_HOURS, Answer, LocalHours, Marks, Owner, Week
 from user_service.contrib.meetings.models.event import (
     EVENT_STATES,
     MAX_PAST_SCHEDULES,
@@ -35,7 +36,7 @@ from user_service.contrib.meetings.models.origins import (
     PageBooking,
     Poll,
 )
-from user_service.contrib.meetings.models.participant import MAX_PARTICIPANTS, Owner, Participant
+from user_service.contrib.meetings.models.participant import MAX_PARTICIPANTS, Participant
 from user_service.contrib.meetings.models.reservation import (
     Reservation,
     ReservationState,
@@ -46,12 +47,14 @@ from user_service.contrib.meetings.models.reservation import (
 from user_service.contrib.meetings.models.times import Hours, Slot, hours_to_intervals, move_slot, round_to_day
 
 __all__ = [
+    "CURRENT_HOURS",
     "DEFAULT_DURATION",
     "EVENT_STATES",
     "MAX_PARTICIPANTS",
     "MAX_PAST_SCHEDULES",
     "RETENTION",
     "WEEKDAY_EVENT_RETENTION",
+    "Answer",
     "ApiBooking",
     "CanceledMeeting",
     "Event",
@@ -61,6 +64,8 @@ __all__ = [
     "EventState",
     "FormerEmail",
     "Hours",
+    "LocalHours",
+    "Marks",
     "Meeting",
     "MovedDate",
     "Origin",
@@ -77,6 +82,7 @@ __all__ = [
     "Series",
     "Shift",
     "Slot",
+    "Week",
     "apply_changes",
     "compute_expiry",
     "compute_sequence",

@@ -7,6 +7,7 @@ from typing import NamedTuple, Self
 
 from common.domain.intervals import intersect, merge, subtract
 from user_service.contrib.meetings.identifiers import NO_KEY, REVOKED_KEY, normalize_name, normalize_name_legacy
+from user_service.contrib.meetings.models.answers import Owner
 from user_service.contrib.meetings.models.attendance import (
     compute_left_out,
     compute_missed_dates,
@@ -14,7 +15,7 @@ from user_service.contrib.meetings.models.attendance import (
 )
 from user_service.contrib.meetings.models.event import MAX_PAST_SCHEDULES, Event, PastSchedule
 from user_service.contrib.meetings.models.meeting import compute_sequence
-from user_service.contrib.meetings.models.participant import Owner, Participant
+from user_service.contrib.meetings.models.participant import Participant
 from user_service.contrib.meetings.models.times import Slot
 
 

@@ -5,6 +5,7 @@ from zoneinfo import ZoneInfo
 
 from common.domain.intervals import Intervals, clip, iter_whole_days, merge, subtract
 from common.domain.timezones import DAY_MINUTES, get_timezone, to_epoch_minutes
+from user_service.contrib.meetings.models.answers import Marks
 from user_service.contrib.meetings.models.event import Event
 from user_service.contrib.meetings.models.participant import Participant
 from user_service.contrib.meetings.models.times import Slot, hours_to_intervals
@@ -50,31 +51,33 @@ def get_unreserved_time(event: Event, participant: Participant) -> Intervals:
 
 def compute_unmarked_meetings(event: Event, participant: Participant) -> list[Slot]:
     """Return the meetings that overlap hours which a participant was asked about, and of which they marked nothing."""
-    if participant.is_user or event.poll is None or not (meetings := event.meetings):
+    if participant.marks is None or event.poll is None or not (meetings := event.meetings):
         return []
     (start, _), (_, end) = meetings[0], meetings[-1]
     seen = hours_to_intervals(*participant.resolve_seen_hours(event.poll), start, end)
-    marked = compute_marked_intervals(event, participant, start, end)
+    marked = compute_marked_intervals(event, participant.marks, start, end)
     untouched_by_marks = set(subtract(meetings, marked))  # `clip` would read all marks of a year for each meeting
     unseen = set(subtract(meetings, seen))
     return [slot for slot in meetings if slot in untouched_by_marks and slot not in unseen]
 
 
-def compute_marked_intervals(event: Event, participant: Participant, start: int, end: int) -> Intervals:
-    """Return when a response with hours is available, even if only if needed, at least between `start` and `end`."""
+def compute_marked_intervals(event: Event, marks: Marks, start: int, end: int) -> Intervals:
+    """Return the marked time, even if only if needed, at least between `start` and `end`."""
     lookup_range = get_lookup_range(event, start, end)
-    marked = hours_to_intervals(participant.hours, participant.timezone, *lookup_range)
+    marked = hours_to_intervals(marks.hours, marks.timezone, *lookup_range)
     if not event.is_all_day:
         return marked
-    return get_free_days(event, marked, get_timezone(participant.timezone), lookup_range, needs_whole_day=False)
+    return get_free_days(event, marked, get_timezone(marks.timezone), lookup_range, needs_whole_day=False)
 
 
 def compute_added_intervals(event: Event, participant: Participant, start: int, end: int) -> Intervals:
     """Return the time that someone else has marked for the owner of a response. It counts like a guest's."""
-    if not participant.own_timezone:
+    marks = participant.marks
+    if not (marks and marks.offered):
         return ()
-    marked = compute_marked_intervals(event, participant, start, end)
-    return subtract(marked, compute_marked_intervals(event, participant.own_part, start, end))
+    offered = Marks(hours=marks.offered.hours, timezone=marks.offered.timezone)
+    marked = compute_marked_intervals(event, marks, start, end)
+    return subtract(marked, compute_marked_intervals(event, offered, start, end))
 
 
 def get_lookup_range(event: Event, start: int, end: int) -> tuple[int, int]:

@@ -30,7 +30,7 @@ from common.domain.timezones import DAY, from_local, to_epoch_minutes, to_local
 from user_service.contrib.meetings.models.aggregate import EventAggregate
 from user_service.contrib.meetings.models.event import Event, MovedDate, PastSchedule, Series
 from user_service.contrib.meetings.models.participant import MAX_PARTICIPANTS, Participant
-from user_service.contrib.meetings.models.reopening import reopen, with_declined_hours
+from user_service.contrib.meetings.models.reopening import reopen, with_declined_hours, without_declined_hours
 from user_service.contrib.meetings.models.times import Slot, move_slot
 
 _MAX_MEETING_SHIFT = timedelta(weeks=2)  # of a monthly meeting, if its series moves to an adjacent weekday
@@ -419,7 +419,7 @@ def undo_decline(old: EventAggregate, declined: Participant) -> EventAggregate:
     """Let one of the `declined_participants` attend again. Single dates that they had declined stay declined."""
     others = tuple(other for other in old.declined_participants.values() if other != declined)
     event = replace(old.event, decline_records=others)
-    return old.with_event(event).with_returned(replace(declined, declined_hours={}))
+    return old.with_event(event).with_returned(without_declined_hours(declined))
 
 
 def decline_date(old: EventAggregate, participant: Participant, day: date, now: datetime) -> EventAggregate:

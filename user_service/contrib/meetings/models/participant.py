@@ -3,80 +3,59 @@
 import hashlib
 from dataclasses import dataclass, field, replace
 from datetime import date, datetime
-from operator import attrgetter
-from typing import Any, NamedTuple, Self
+from typing import Any, Self
 
 import orjson
 
-from common.domain import timezones, week
 from common.domain.intervals import Intervals
 from user_service.contrib.meetings.identifiers import hash_key
+from user_service.contrib.meetings.models.answers import (
+    Answer,
+    LocalHours,
+    Marks,
+    Owner,
+    Week,
+    encode_answer,
+    pop_answer,
+)
 from user_service.contrib.meetings.models.origins import Poll
-from user_service.contrib.meetings.models.times import Hours
 
 MAX_PARTICIPANTS = 250
 
-# Stored JSON keys, in stored order, and the attribute that each one holds. Other releases read them: never rename one.
-_PARTICIPANT_KEYS = {
+# Stored JSON keys, in stored order, on which entity tags depend. Other releases read them: never rename one.
+_STORED_KEYS = (
+    *("name", "key", "answered_at"),
+    *("timezone", "hours", "if_needed", "asked", "asked_in", "email", "user_id"),
+    *("owner", "owner_email", "own_hours", "own_hours_in"),
+    *("former_name", "mailbox", "language", "absences", "declined_hours", "unreserved"),
+    *("unsubscribed", "unsubscribed_at", "optional", "required"),
+)
+# The attribute that each key holds, except for those of the answer.
+_ATTRIBUTES = {
     "name": "name",
     "key": "key_digest",
     "answered_at": "responded_at",
-    "timezone": "timezone",
-    "hours": "hours",
-    "if_needed": "if_needed",
-    "asked": "shown_hours",
-    "asked_in": "shown_timezone",
-    "email": "email",
-    "user_id": "user_id",
-    "owner": "owner_id",
-    "owner_email": "owner_email",
-    "own_hours": "own_hours",
-    "own_hours_in": "own_timezone",
     "former_name": "former_name",
     "mailbox": "notification_email",
     "language": "language",
     "absences": "absences",
-    "declined_hours": "declined_hours",
     "unreserved": "unreserved",
     "unsubscribed": "unsubscribed_digest",
     "unsubscribed_at": "unsubscribed_at",
     "optional": "is_optional",
     "required": "was_required",
 }
-_HOURS_KEYS = ("hours", "if_needed", "asked", "own_hours", "declined_hours")  # stored as hexadecimal digits
-
-
-class Owner(NamedTuple):
-    """The user whose login can edit a response, and whose time it reserves.
-
-    Attributes:
-        email: Empty if release 1.19 has stored the owner. The response then reserves no time.
-    """
-
-    id: str
-    email: str
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Participant:
-    """A participant of an event, and their response.
-
-    The seen hours are the hours that the event had when the participant responded. They are stored in `hours` for a
-    user, and in `shown_hours` for a guest. Read them through `seen_hours` or `resolve_seen_hours`.
+    """A participant of an event, and their answer.
 
     Attributes:
         key_digest: The digest of the participant's key.
-        hours: For a guest, when they are available, in `timezone`. For a user, their `seen_hours`.
-        if_needed: The part of a guest's `hours` that is possible but not preferred.
-        shown_hours: For a guest, their `seen_hours`, in `shown_timezone`.
-        email: The user whose availability is the response. Empty for a guest.
-        user_id: The id of that user. A later owner of the same email has a different id.
-        owner_id, owner_email: The `owner` of a response with hours.
-        own_hours, own_timezone: What that owner has offered, if 2.0 let someone else change `hours` since.
         former_name: The normalized name before the last rename.
         notification_email: Where the participant gets notifications, in `language`.
         absences: The dates of a series that the participant declined, in the event's time zone.
-        declined_hours: The declined meetings, like `hours`, if the response returns when its poll is reopened.
         unreserved: Time of a poll's meetings in which the owner was not free, and which the poll has left to them.
         unsubscribed_digest: The digest of the former `notification_email`, whose links can still decline the meeting.
         unsubscribed_at: When they unsubscribed, in seconds since the epoch. Earlier releases did not store it.
@@ -88,22 +67,11 @@ class Participant:
     name: str
     key_digest: str
     responded_at: datetime
-    timezone: str = timezones.DEFAULT_TIMEZONE
-    hours: Hours = field(default_factory=dict)
-    if_needed: Hours = field(default_factory=dict)
-    shown_hours: Hours = field(default_factory=dict)
-    shown_timezone: str = ""
-    email: str = ""
-    user_id: str = ""
-    owner_id: str = ""
-    owner_email: str = ""
-    own_hours: Hours = field(default_factory=dict)
-    own_timezone: str = ""
+    answer: Answer = field(default_factory=Marks)
     former_name: str = ""
     notification_email: str = ""
     language: str = ""
     absences: tuple[date, ...] = ()
-    declined_hours: Hours = field(default_factory=dict)
     unreserved: Intervals = ()
     unsubscribed_digest: str = ""
     unsubscribed_at: int | None = None
@@ -113,20 +81,17 @@ class Participant:
 
     def encode(self) -> bytes:
         """Return the stored JSON. It omits empty fields."""
-        data = {key: getattr(self, attribute) for key, attribute in _PARTICIPANT_KEYS.items()}
-        for key in _HOURS_KEYS:
-            data[key] = {day: week.day_to_hex(quarters) for day, quarters in data[key].items()}
+        data = {key: getattr(self, attribute) for key, attribute in _ATTRIBUTES.items()} | encode_answer(self.answer)
         data["optional"] = self.is_optional or None
         data["required"] = self.was_required or None
-        non_empty = {key: value for key, value in data.items() if value not in (None, "", {}, ())}
+        non_empty = {key: data[key] for key in _STORED_KEYS if data.get(key) not in (None, "", {}, ())}
         return orjson.dumps(self.unknown_fields | non_empty)
 
     @classmethod
     def decode(cls, raw: bytes) -> Self:
         data = orjson.loads(raw)
-        for key in _HOURS_KEYS:
-            data[key] = {day: week.day_from_hex(digits) for day, digits in data.get(key, {}).items()}
-        values = {attribute: data.pop(key) for key, attribute in _PARTICIPANT_KEYS.items() if key in data}
+        values = {attribute: data.pop(key) for key, attribute in _ATTRIBUTES.items() if key in data}
+        values["answer"] = pop_answer(data)
         values["responded_at"] = datetime.fromisoformat(values["responded_at"])
         values["absences"] = tuple(map(date.fromisoformat, values.get("absences", ())))
         values["unreserved"] = tuple(map(tuple, values.get("unreserved", ())))
@@ -134,38 +99,40 @@ class Participant:
 
     @property
     def is_user(self) -> bool:
-        """Whether the availability comes from a user's week, overrides and calendars. A guest enters hours instead."""
-        return bool(self.email)
+        """Whether the answer is a `Week`. Marks can belong to a user too: see `owner`."""
+        return isinstance(self.answer, Week)
+
+    @property
+    def marks(self) -> Marks | None:
+        return self.answer if isinstance(self.answer, Marks) else None
+
+    @property
+    def email(self) -> str:
+        """The email of the user whose week is the answer, such as an attendee of a booking. Marks reveal none."""
+        return self.answer.owner.email if isinstance(self.answer, Week) else ""
+
+    @property
+    def user_id(self) -> str:
+        """The id of the user with that `email`."""
+        return self.answer.owner.id if isinstance(self.answer, Week) else ""
 
     @property
     def owner(self) -> Owner | None:
-        """Whose response it is, wherever its hours come from. The email of an owner of hours is never shown."""
-        if self.is_user:
-            return Owner(self.user_id, self.email)
-        return Owner(self.owner_id, self.owner_email) if self.owner_id else None
+        return self.answer.owner
 
     @property
     def reserves_time(self) -> bool:
         return bool(self.owner and self.owner.email)
 
-    @property
-    def own_part(self) -> Self:
-        """The response as its owner has left it. It needs `own_timezone`."""
-        return replace(self, hours=self.own_hours, timezone=self.own_timezone)
-
-    def has_same_hours(self, other: Self) -> bool:
-        fields = attrgetter("email", "hours", "if_needed", "timezone")
-        return bool(fields(self) == fields(other))
-
     def is_owned_by(self, email: str, user_id: str) -> bool:
-        if self.email:
-            return self.email == email and self.user_id == user_id
-        return self.owner_email == email and self.owner_id == user_id
+        return self.owner == Owner(user_id, email)
 
-    def with_owner(self, owner: Owner | None) -> Self:
-        owner_id, email = owner or ("", "")
-        participant = replace(self, owner_id=owner_id, owner_email=email)
-        return participant if owner else replace(participant, own_hours={}, own_timezone="")
+    def with_answer(self, answer: Answer) -> Self:
+        return replace(self, answer=answer)
+
+    def without_owner(self) -> Self:
+        """Return the participant with marks that are a guest's. A week stays its user's."""
+        return self.with_answer(self.marks.without_owner()) if self.marks else self
 
     def is_addressed_as(self, email: str) -> bool:
         """Return whether the participant's notifications go to this address, or did until they unsubscribed."""
@@ -174,21 +141,6 @@ class Participant:
     @property
     def has_unsubscribed(self) -> bool:
         return bool(self.unsubscribed_digest)
-
-    @property
-    def seen_hours(self) -> Hours:
-        """The hours that the event had when the participant responded. Empty means the event's current hours."""
-        return self.hours if self.is_user else self.shown_hours
-
-    @property
-    def seen_timezone(self) -> str:
-        """The time zone of `seen_hours`."""
-        return self.timezone if self.is_user else self.shown_timezone
-
-    def with_seen_hours(self, hours: Hours, timezone: str) -> Self:
-        if self.is_user:
-            return replace(self, hours=hours, timezone=timezone)
-        return replace(self, shown_hours=hours, shown_timezone=timezone)
 
     def with_subscription_of(self, other: Self) -> Self:
         """Return the participant with the same emails as `other`, who may have unsubscribed."""
@@ -200,14 +152,14 @@ class Participant:
             unsubscribed_at=other.unsubscribed_at,
         )
 
-    def resolve_seen_hours(self, poll: Poll) -> tuple[Hours, str]:
-        """Return the hours of the poll that this response covers, and their time zone."""
-        hours = self.seen_hours
-        if not hours:
-            return poll.hours, poll.timezone
+    def resolve_seen_hours(self, poll: Poll) -> LocalHours:
+        """Return the hours of the poll that the answer covers."""
+        seen = self.answer.seen
+        if not seen.hours:
+            return LocalHours(poll.hours, poll.timezone)
         if poll.is_all_day:  # its dates stay the same if the organizer changes the time zone
-            return hours, poll.timezone
-        return hours, self.seen_timezone
+            return LocalHours(seen.hours, poll.timezone)
+        return seen
 
     @property
     def etag(self) -> str:

@@ -139,7 +139,7 @@ def with_unreserved_time(old: Event, new: EventAggregate, gains: Gains, busy: Co
     participants = dict(new.participants)
     for key, participant in new.participants.items():
         name = checked_names.get(key, "")
-        can_lose_time = is_rescheduled or name in busy or participant.own_timezone
+        can_lose_time = is_rescheduled or name in busy or (participant.marks and participant.marks.offered)
         if not (participant.unreserved or (participant.reserves_time and can_lose_time)):
             continue
         own_gains = gains.get(name, ())
@@ -156,13 +156,15 @@ def with_attendance(event: Event, user: Participant, meetings: Mapping[date, Slo
     """Return the answer of a user who attends these meetings after all. She stays left out of all others."""
     missing = merge([*get_unreserved_time(event, user), *compute_unmarked_meetings(event, user)])
     user = replace(user, unreserved=subtract(missing, merge(meetings.values())))
-    if user.is_user:
+    marks = user.marks
+    if marks is None:
         return user
     slots = [get_day_bounds(day, event.tz) if event.is_all_day else slot for day, slot in meetings.items()]
-    user = replace(user, hours=add_meeting_hours(user.hours, event, slots, user.timezone))
-    if user.own_timezone:  # she has not seen the other hours that were added for her, so they do not become hers
-        return replace(user, own_hours=add_meeting_hours(user.own_hours, event, slots, user.own_timezone))
-    return user
+    marks = replace(marks, hours=add_meeting_hours(marks.hours, event, slots, marks.timezone))
+    if offered := marks.offered:  # she has not seen the other hours that were added for her, so they do not become hers
+        offered_hours = add_meeting_hours(offered.hours, event, slots, offered.timezone)
+        marks = replace(marks, offered=offered._replace(hours=offered_hours))
+    return user.with_answer(marks)
 
 
 def with_all_time_reserved(aggregate: EventAggregate) -> EventAggregate:

@@ -17,9 +17,20 @@ from user_service.contrib.meetings.models.times import Hours, Slot
 
 def with_declined_hours(event: Event, participant: Participant) -> Participant:
     """Return the record of a participant who declines the event's meetings, which may move before it is reopened."""
-    if event.poll is None or participant.is_user:
+    marks = participant.marks
+    if event.poll is None or marks is None:
         return participant
-    return replace(participant, declined_hours=add_meeting_hours({}, event, event.meetings, participant.timezone))
+    declined = add_meeting_hours({}, event, event.meetings, marks.timezone)
+    return participant.with_answer(replace(marks, declined=declined))
+
+
+def without_declined_hours(participant: Participant) -> Participant:
+    marks = participant.marks
+    return participant.with_answer(replace(marks, declined={})) if marks else participant
+
+
+def returns_when_reopened(declined: Participant) -> bool:
+    return bool(declined.marks and declined.marks.declined)
 
 
 def add_meeting_hours(marks: Hours, event: Event, meetings: Iterable[Slot], timezone: str) -> Hours:
@@ -33,18 +44,18 @@ def add_meeting_hours(marks: Hours, event: Event, meetings: Iterable[Slot], time
 
 def without_return(aggregate: EventAggregate, name: str) -> EventAggregate:
     """Keep the response of this declined participant from returning when the poll is reopened."""
-    return aggregate.map_participants(lambda other: replace(other, declined_hours={}) if other.name == name else other)
+    return aggregate.map_participants(lambda other: without_declined_hours(other) if other.name == name else other)
 
 
 def reopen(old: EventAggregate, event: Event) -> EventAggregate:
     """Return the aggregate with `event`, in which all declines have ended."""
     new = old.with_event(replace(event, withdrawn_names=(), decline_records=()))
     for declined in old.declined_participants.values():
-        if declined.declined_hours and len(new.participants) < MAX_PARTICIPANTS:
-            hours = _subtract(declined.hours, declined.declined_hours)
-            if_needed = _subtract(declined.if_needed, declined.declined_hours)
-            new = new.with_returned(replace(declined, hours=hours, if_needed=if_needed))
-    return new.map_participants(lambda participant: replace(participant, absences=(), declined_hours={}))
+        marks = declined.marks
+        if marks and marks.declined and len(new.participants) < MAX_PARTICIPANTS:
+            hours, if_needed = _subtract(marks.hours, marks.declined), _subtract(marks.if_needed, marks.declined)
+            new = new.with_returned(declined.with_answer(replace(marks, hours=hours, if_needed=if_needed)))
+    return new.map_participants(lambda participant: replace(without_declined_hours(participant), absences=()))
 
 
 def _iter_local_quarters(event: Event, meetings: Iterable[Slot], timezone: str) -> Iterator[tuple[date, int]]:

@@ -100,8 +100,8 @@ def get_gain_conflicts(
             busy = get_unavailable_intervals(event, participant, user, hours, now)
             if user and not event.is_all_day:  # a buffer may be outside a user's hours, but must have no appointment
                 busy = merge([*busy, *user.busy])
-            elif taken := other_meetings.get(participant.name):
-                marked = hours if event.is_all_day else compute_marked_intervals(event, participant, *_get_span(taken))
+            elif (marks := participant.marks) and (taken := other_meetings.get(participant.name)):
+                marked = hours if event.is_all_day else compute_marked_intervals(event, marks, *_get_span(taken))
                 busy = merge([*busy, *intersect(taken, marked)])
             busy = tuple(clip(busy, earliest, FOREVER))
         else:
@@ -127,10 +127,10 @@ def get_double_bookings(
     conflicts = {}
     for name, participant in participants.items():
         taken = other_meetings.get(participant.name, ())
-        if not sees_all and participant.is_user:
-            taken = merge([*taken, *subtract([span], get_seen_intervals(event, participant, *span, now))])
+        if not sees_all and participant.marks:
+            taken = merge([*taken, *subtract([span], compute_marked_intervals(event, participant.marks, *span))])
         elif not sees_all:
-            taken = merge([*taken, *subtract([span], compute_marked_intervals(event, participant, *span))])
+            taken = merge([*taken, *subtract([span], get_seen_intervals(event, participant, *span, now))])
         if missed := [gain.slot for gain in gains[name] if intersect(gain.time, taken)]:
             conflicts[name] = missed
     return conflicts
@@ -168,11 +168,13 @@ def get_unavailable_intervals(
     `user` is None for a guest, and for a deleted user. In an all-day event, the whole day in the participant's own time
     zone has to be free.
     """
-    if not hours or (participant.is_user and user is None):
+    if not hours:
         return hours
     start, end = _get_span(hours)
+    if participant.marks:
+        return subtract(hours, compute_marked_intervals(event, participant.marks, start, end))
     if user is None:
-        return subtract(hours, compute_marked_intervals(event, participant, start, end))
+        return hours
 
     lookup_range = get_lookup_range(event, start, end)
     free = user.compute_free(*lookup_range)

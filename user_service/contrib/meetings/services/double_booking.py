@@ -6,7 +6,7 @@ from functools import partial
 from django.conf import settings
 
 from user_service.contrib.meetings import store
-from user_service.contrib.meetings.models import EventAggregate, Owner, Participant
+from user_service.contrib.meetings.models import EventAggregate, Hours, Owner, Participant
 from user_service.contrib.meetings.models.change_rules import Conflicts, Gains, IfBusy
 from user_service.contrib.meetings.models.poll_needs import get_reservation_gains
 from user_service.contrib.meetings.permissions import Credentials
@@ -22,10 +22,10 @@ def update_and_reserve(event_id: str, edit: Edit, credentials: Credentials) -> E
         return old if old.event.slot else new
 
     def edit_scheduled(old: EventAggregate) -> EventAggregate:
-        responses = [(participant.owner, participant.hours) for participant in old.participants.values()]
+        responses = [_get_owner_and_hours(participant) for participant in old.participants.values()]
 
         def check_again(participant: Participant) -> Participant:
-            is_changed = participant.unreserved and (participant.owner, participant.hours) not in responses
+            is_changed = participant.unreserved and _get_owner_and_hours(participant) not in responses
             return replace(participant, unreserved=()) if is_changed else participant
 
         return edit(old).map_participants(check_again)
@@ -55,3 +55,8 @@ def sees_all_meetings(credentials: Credentials, owner: Owner) -> bool:
     caller = credentials.own_caller
     is_logged_in = caller is not None and caller.is_self(owner.email)
     return settings.IS_OPEN or is_logged_in or credentials.notification_email == owner.email
+
+
+def _get_owner_and_hours(participant: Participant) -> tuple[Owner | None, Hours]:
+    """Return what decides which time a poll may reserve for an answer."""
+    return participant.owner, participant.marks.hours if participant.marks else participant.answer.seen.hours

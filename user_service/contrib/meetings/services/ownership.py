@@ -55,14 +55,15 @@ def give_to_user(event: Event, participant: Participant, user: User, credentials
     is_organizer = credentials.is_organizer(event) or Credentials(caller=credentials.caller).is_organizer(event)
     key_digest = event.key_digest if is_organizer else _build_unmatched_digest()
     language = participant.language or get_language_tag()  # of the invitation
-    return replace(participant.with_owner(Owner(user_id, user.email)), key_digest=key_digest, language=language)
+    if marks := participant.marks:  # a week stays with its user
+        participant = participant.with_answer(replace(marks, owner=Owner(user_id, user.email)))
+    return replace(participant, key_digest=key_digest, language=language)
 
 
 def keep_user_of_week(event: Event, participant: Participant) -> Participant:
-    """Prepare a week for the hours that replace it. Its key ends, unless it is the organizer's."""
+    """Leave the marks that have replaced a week with its user. Its key ends, unless it is the organizer's."""
     if settings.IS_OPEN:  # anyone can have chosen that week
-        return participant.with_owner(None)
-    participant = participant.with_owner(participant.owner)
+        return participant.without_owner()
     if event.has_organizer_key(participant):
         return participant
     return replace(participant, key_digest=_build_unmatched_digest())
@@ -90,7 +91,7 @@ def give_to_key(participant: Participant, key: str) -> Participant:
 
     The subscription ends, because the links in its emails can decline. The user of a week keeps that of their account.
     """
-    participant = replace(participant.with_owner(None), key_digest=hash_key(key))
+    participant = replace(participant.without_owner(), key_digest=hash_key(key))
     if participant.is_user and participant.is_addressed_as(participant.email):
         return participant
     return replace(participant, notification_email="", language="", unsubscribed_digest="", unsubscribed_at=None)

@@ -21,7 +21,7 @@ from user_service.contrib.meetings import store
 from user_service.contrib.meetings.formatting import format_truncated_list
 from user_service.contrib.meetings.identifiers import REVOKED_KEY, hash_key, normalize_name
 from user_service.contrib.meetings.links import build_event_url
-from user_service.contrib.meetings.models import Event, EventAggregate, FormerEmail, Origin, Participant
+from user_service.contrib.meetings.models import Event, EventAggregate, FormerEmail, Origin, Owner, Participant
 from user_service.contrib.meetings.services.reserved_time import get_reserved_events, sync_reservations_now
 from user_service.contrib.meetings.signals import event_users_changing
 from user_service.models import User
@@ -159,8 +159,9 @@ def _remove_users(users: DeletedUsers, aggregate: EventAggregate) -> tuple[Event
     def edit(participant: Participant) -> Participant | None:
         if participant.email in users:
             return None
-        is_owned = participant.owner_id in user_ids or participant.owner_email in users
-        return participant.with_owner(None) if is_owned else participant
+        owner = participant.owner
+        is_owned = owner and (owner.id in user_ids or owner.email in users)
+        return participant.without_owner() if is_owned else participant
 
     for user in filter(None, users.values()):
         if _has_organizer_rights(user, aggregate):
@@ -194,11 +195,10 @@ def _change_email(user: User, new_email: str, aggregate: EventAggregate) -> tupl
             return None
         if participant.unsubscribed_digest == old_digest:
             participant = replace(participant, unsubscribed_digest=hash_key(new_email))
-        if (participant.owner_email, participant.owner_id) == (user.email, user.id):
-            participant = replace(participant, owner_email=new_email)
-        if not is_this_user(participant):
+        if not participant.is_owned_by(user.email, user.id):
             return participant
-        return replace(participant, email=new_email, name=new_email if can_rename else participant.name)
+        name = new_email if can_rename and participant.is_user else participant.name
+        return replace(participant, name=name, answer=replace(participant.answer, owner=Owner(user.id, new_email)))
 
     changed, change = _apply_change(aggregate, change, edit)
     if changed == aggregate:

@@ -44,7 +44,7 @@ def build_attendance_context(
     declined = list(aggregate.declined_participants.values())
     credentials = Credentials(notification_email=email)
     participants = list(filter(credentials.is_participant, [*aggregate.participants.values(), *declined]))
-    response_timezone = participants[0].timezone if participants else event.timezone
+    response_timezone = participants[0].answer.timezone if participants else event.timezone
     timezone_name = get_account_timezones(aggregate, [email]).get(email, response_timezone)
 
     attendees, now = [], timezone.now()

@@ -34,6 +34,7 @@ from user_service.contrib.meetings.formatting import (
 from user_service.contrib.meetings.models import Event, EventAggregate
 from user_service.contrib.meetings.models.change_rules import compute_dropped_meetings, keeps_upcoming_meetings
 from user_service.contrib.meetings.models.poll_needs import Needs
+from user_service.contrib.meetings.models.reopening import returns_when_reopened
 from user_service.contrib.pages.authentication import get_credentials
 from user_service.contrib.pages.context.schedule import format_conflicts, format_dropped_meetings
 from user_service.contrib.pages.context.schedule_fields import get_typed_fields
@@ -207,7 +208,7 @@ def _format_forced_warning(forced: EventAggregate) -> str:
 def _render_declined_warning(aggregate: EventAggregate, *, is_reopening: bool) -> str:
     names_by_return: dict[bool, list[str]] = {}
     for declined in aggregate.declined_participants.values():
-        names_by_return.setdefault(is_reopening and bool(declined.declined_hours), []).append(declined.name)
+        names_by_return.setdefault(is_reopening and returns_when_reopened(declined), []).append(declined.name)
     if not names_by_return:
         return ""
     groups = [(is_returning, join_words(names), len(names)) for is_returning, names in names_by_return.items()]

@@ -25,10 +25,12 @@ from tests.support.meetings.meeting_model import (
 from user_service.contrib.meetings.models import (
     Event,
     EventAggregate,
+    Owner,
     PageBooking,
     Participant,
     Poll,
     Series,
+    Week,
     change_rules,
 )
 from user_service.contrib.meetings.models.change_rules import IfBusy
@@ -40,7 +42,7 @@ attendees = st.sampled_from(NAMES[1:])
 
 def build_participant(name):
     email = f"{name.lower()}@example.org"
-    return Participant(name=name, key_digest=name, responded_at=START, email=email, user_id=name)
+    return Participant(name=name, key_digest=name, responded_at=START, answer=Week(owner=Owner(name, email)))
 
 
 def build_aggregate(model):

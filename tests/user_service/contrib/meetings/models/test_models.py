@@ -15,11 +15,15 @@ from tests.support.scheduling.reference_model import DAY, Attendee, dst_transiti
 from user_service.contrib.meetings.models import (
     ApiBooking,
     Event,
+    LocalHours,
+    Marks,
+    Owner,
     PageBooking,
     Participant,
     Poll,
     Reservation,
     ReservationState,
+    Week,
     decode_reservations,
     encode_reservations,
     hours_to_intervals,
@@ -71,11 +75,21 @@ STORED_API_BOOKING = (
     b'{"title":"Call","timezone":"UTC","start":0,"end":96,"created_at":"2029-12-20T09:30:00+00:00","key":"-",'
     b'"dates":["2030-01-07"],"duration":60,"slot":[31566840,31566900],"buffer":0,"uid":"uid","booking":"one"}'
 )
-STORED_PARTICIPANT = (
+STORED_WEEK = (
+    b'{"name":"Ann","key":"digest","answered_at":"2029-12-20T09:45:00+00:00","timezone":"UTC",'
+    b'"hours":{"monday":"00ff00"},"email":"ann@example.org","user_id":"u1","former_name":"an",'
+    b'"mailbox":"a@example.org","language":"de","absences":["2030-03-19"]}'
+)
+STORED_WEEK_WITH_LEFTOVERS = STORED_WEEK.replace(
+    b'"email"', b'"if_needed":{"monday":"000f00"},"asked":{"monday":"0ffff0"},"asked_in":"Asia/Tokyo","email"'
+)
+STORED_MARKS = (
     b'{"name":"Ann","key":"digest","answered_at":"2029-12-20T09:45:00+00:00","timezone":"UTC",'
     b'"hours":{"monday":"00ff00"},"if_needed":{"monday":"000f00"},"asked":{"monday":"0ffff0"},"asked_in":"Asia/Tokyo",'
-    b'"email":"ann@example.org","user_id":"u1","former_name":"an","mailbox":"a@example.org","language":"de",'
-    b'"absences":["2030-03-19"]}'
+    b'"owner":"u1","owner_email":"ann@example.org","own_hours":{"monday":"00f000"},"own_hours_in":"Europe/Paris",'
+    b'"former_name":"an","mailbox":"a@example.org","language":"de","absences":["2030-03-19"],'
+    b'"declined_hours":{"monday":"001000"},"unreserved":[[1,2]],"unsubscribed":"abc","unsubscribed_at":5,'
+    b'"optional":true,"required":true}'
 )
 
 
@@ -131,11 +145,14 @@ def test_booking_of_a_whole_day_keeps_its_exact_times() -> None:
     assert booking.localize_slot(booking.meetings[0], "Asia/Tokyo") == booking.slot
 
 
-def test_stored_form_of_a_participant_is_stable() -> None:
-    participant = Participant.decode(STORED_PARTICIPANT)
+@pytest.mark.parametrize("stored", [STORED_WEEK, STORED_WEEK_WITH_LEFTOVERS, STORED_MARKS])
+def test_stored_form_of_a_participant_is_stable(stored: bytes) -> None:
+    participant = Participant.decode(stored)
+    from_later_release = b'{"later":[1],' + stored[1:]
 
     assert participant.unknown_fields == {}
-    assert participant.encode() == STORED_PARTICIPANT
+    assert participant.encode() == stored
+    assert Participant.decode(from_later_release).encode() == from_later_release
 
 
 def test_stored_form_of_reservations_is_stable() -> None:
@@ -153,9 +170,15 @@ def test_stored_form_of_reservations_is_stable() -> None:
     assert encode_reservations(reservations) == stored
 
 
-def test_seen_hours_depend_on_the_kind_of_participant() -> None:
-    user = Participant.decode(STORED_PARTICIPANT)
-    guest = replace(user, email="", user_id="")
+def test_stored_hours_are_the_seen_ones_of_a_week_but_the_free_ones_of_marks() -> None:
+    owner, hours = Owner("u1", "ann@example.org"), {"monday": week.day_from_hex("00ff00")}
 
-    assert (user.is_user, user.seen_hours, user.seen_timezone) == (True, user.hours, "UTC")
-    assert (guest.is_user, guest.seen_hours, guest.seen_timezone) == (False, guest.shown_hours, "Asia/Tokyo")
+    assert Participant.decode(STORED_WEEK).answer == Week(owner=owner, seen=LocalHours(hours, "UTC"))
+    assert Participant.decode(STORED_MARKS).answer == Marks(
+        owner=owner,
+        hours=hours,
+        if_needed={"monday": week.day_from_hex("000f00")},
+        seen=LocalHours({"monday": week.day_from_hex("0ffff0")}, "Asia/Tokyo"),
+        offered=LocalHours({"monday": week.day_from_hex("00f000")}, "Europe/Paris"),
+        declined={"monday": week.day_from_hex("001000")},
+    )

@@ -20,6 +20,7 @@ from tests.support.meetings.reserved_time import DORA, SERIES, at, format_times,
 from tests.support.pages.page_polls import SLOT, Poll, open_browser, press, read_text, save
 from tests.support.system import commands
 from user_service.contrib.meetings import store
+from user_service.contrib.meetings.models import LocalHours
 from user_service.contrib.notifications import tasks
 from user_service.contrib.notifications.services.subscriptions import subscribe
 from user_service.contrib.notifications.tokens import Subscription
@@ -377,8 +378,9 @@ def test_with_open_access_her_key_is_enough(api_request, poll, settings):
 def test_i_can_come_adopts_no_other_hours_that_2_0_let_the_organizer_mark(poll, phone, book, query):
     def edit(aggregate):
         added = {"monday": week.day_from_range(9 * 4, 11 * 4)}
-        stored = replace(aggregate.get_participant("Dora"), hours=added, own_hours={}, own_timezone="UTC")
-        return aggregate.with_participant("Dora", stored)
+        dora = aggregate.get_participant("Dora")
+        marks = replace(dora.marks, hours=added, offered=LocalHours({}, "UTC"))
+        return aggregate.with_participant("Dora", dora.with_answer(marks))
 
     store.update(poll.id, edit)
     book(**at("10:00", "11:00"))

@@ -255,7 +255,8 @@ def test_presumed_owner_of_an_earlier_release_is_a_real_one_and_her_key_still_wo
 
 def test_owner_that_release_1_19_has_stored_without_an_email_can_claim_her_hours(poll, laptop):
     save(laptop, poll.path, free=NINE)
-    stored = replace(poll.stored.get_participant("Dora"), owner_email="")
+    owned = poll.stored.get_participant("Dora")
+    stored = owned.with_answer(replace(owned.marks, owner=owned.owner._replace(email="")))
     store.update(poll.id, lambda old: old.with_participant("Dora", stored))
     assert "This is my answer" in read_text(laptop.get(poll.path))
 

@@ -26,11 +26,16 @@ from user_service.contrib.meetings.models import (
     Event,
     EventAggregate,
     FormerEmail,
+    Hours,
+    LocalHours,
+    Marks,
+    Owner,
     PageBooking,
     Participant,
     PastSchedule,
     Poll,
     Series,
+    Week,
 )
 from user_service.contrib.meetings.permissions import REQUESTS_PER_MINUTE, Credentials, RateLimit
 from user_service.contrib.meetings.services.agenda import get_contacts, get_user_meetings
@@ -69,12 +74,11 @@ def build_caller(email: str, *scopes: str) -> Caller:
     return Caller(email=email, scopes=frozenset(scopes or DEFAULT_SCOPES), token_id="-", user_id=users.get(email).id)
 
 
-def build_attendee(email: str, **changes: Any) -> Participant:
+def build_attendee(email: str, user_id: str = "", hours: Hours | None = None, **changes: Any) -> Participant:
     """Return a user whom someone else has booked."""
     user = users.get(email)
-    booked = Participant(
-        name=user.name, key_digest=NO_KEY + user.id, responded_at=CREATED_AT, email=email, user_id=user.id
-    )
+    answer = Week(owner=Owner(user_id or user.id, email), seen=LocalHours(hours or {}, "UTC"))
+    booked = Participant(name=user.name, key_digest=NO_KEY + user.id, responded_at=CREATED_AT, answer=answer)
     return replace(booked, **changes)
 
 
@@ -421,7 +425,7 @@ def test_subscription_is_only_for_the_participant_with_its_key() -> None:
 
 
 def test_guest_can_undo_their_own_decline() -> None:
-    guest = Participant(name="Dan", key_digest=hash_key("own"), responded_at=CREATED_AT, hours=POLL.hours)
+    guest = Participant(name="Dan", key_digest=hash_key("own"), responded_at=CREATED_AT, answer=Marks(hours=POLL.hours))
     save(build_meeting(origin=POLL, decline_records=(guest,)))
 
     undo_decline(EVENT_ID, "Dan", Credentials(key="own"))

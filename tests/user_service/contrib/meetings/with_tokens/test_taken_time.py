@@ -18,6 +18,7 @@ from tests.support.pages.parsing import read_form
 from tests.support.system import commands
 from user_service.access.models import Scope
 from user_service.contrib.meetings import store
+from user_service.contrib.meetings.models import CURRENT_HOURS, LocalHours
 from user_service.contrib.meetings.services.reserved_time import get_user_reservations, hold_reservations
 from user_service.store import users
 
@@ -305,7 +306,8 @@ def added_hours(poll):
     def edit(aggregate):
         own = aggregate.get_participant("Dora")
         hours = {"monday": week.day_from_range(9 * 4, 18 * 4)}
-        added = replace(own, hours=hours, shown_hours={}, own_hours=own.hours, own_timezone=own.timezone)
+        offered = LocalHours(own.marks.hours, own.marks.timezone)
+        added = own.with_answer(replace(own.marks, hours=hours, seen=CURRENT_HOURS, offered=offered))
         return aggregate.with_participant("Dora", added)
 
     store.update(poll.id, edit)

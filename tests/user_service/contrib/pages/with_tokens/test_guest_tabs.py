@@ -149,7 +149,7 @@ def test_login_edits_another_response_and_never_that_of_the_guest(poll, create_t
     response = browser.post(f"{poll.path}?person={person}", form | {"name": name, "free": NINE} | tab)
 
     assert response.status_code == 302
-    assert poll.stored.get_participant(name).hours == {"2030-01-07": day_from_range(9 * 4, 10 * 4)}
+    assert poll.stored.get_participant(name).marks.hours == {"2030-01-07": day_from_range(9 * 4, 10 * 4)}
     assert poll.stored.get_participant("Ben") == ben
 
 

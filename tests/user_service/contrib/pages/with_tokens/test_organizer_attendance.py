@@ -112,7 +112,7 @@ def test_she_moves_with_her_series_where_she_has_no_other_meeting(api_request, a
 def test_organizer_in_the_browser_of_a_user_marks_no_hours_for_her(poll, bob, tab):
     save(open_browser(token=bob), poll.path, name="Bob", free="monday.10", timezone="Europe/Berlin")
     poll.schedule()
-    slot, hours = poll.stored.event.slot, poll.stored.get_participant("Bob").hours
+    slot, hours = poll.stored.event.slot, poll.stored.get_participant("Bob").marks.hours
     shared = open_browser(poll.key, token=bob)
 
     page = shared.post(f"{poll.path}/slot", {"begin": "2030-01-07T15:00", "timezone": "UTC", **tab})
@@ -121,5 +121,5 @@ def test_organizer_in_the_browser_of_a_user_marks_no_hours_for_her(poll, bob, ta
         press(shared, result, "Schedule anyway")
 
     assert poll.stored.event.slot != slot
-    assert poll.stored.get_participant("Bob").hours == hours
+    assert poll.stored.get_participant("Bob").marks.hours == hours
     assert "You attend at the new time too" not in read_text(page)

@@ -274,9 +274,9 @@ def test_second_response_of_hers_reserves_without_an_overlap(poll, root, laptop,
 
 
 def test_owner_that_1_19_has_stored_is_told_that_nothing_is_reserved(poll, phone):
-    store.update(
-        poll.id, lambda old: old.with_participant("Dora", replace(old.get_participant("Dora"), owner_email=""))
-    )
+    owned = poll.stored.get_participant("Dora")
+    stored = owned.with_answer(replace(owned.marks, owner=owned.owner._replace(email="")))
+    store.update(poll.id, lambda old: old.with_participant("Dora", stored))
 
     poll.schedule_anyway()
 

@@ -86,4 +86,4 @@ def test_guest_in_his_browser_needs_no_login(poll, bob):
     form = read_form(open_browser(BEN, token=bob).get(poll.path))
 
     assert open_browser(BEN).post(poll.path, form | {"free": TEN}).status_code == 302
-    assert poll.stored.get_participant("Ben").hours
+    assert poll.stored.get_participant("Ben").marks.hours
