@@ -45,7 +45,8 @@ def main() -> None:
     from user_service.contrib.calendars import store as calendar_store  # noqa: PLC0415  needs Django
     from user_service.contrib.calendars.models import RESERVATIONS_CALENDAR, Calendar, TentativePolicy  # noqa: PLC0415
     from user_service.contrib.calendars.services import save_busy_times  # noqa: PLC0415
-    from user_service.contrib.meetings.identifiers import NO_KEY, derive_booking_event_id  # noqa: PLC0415
+    from user_service.contrib.meetings.identifiers import derive_booking_event_id  # noqa: PLC0415
+    from user_service.contrib.meetings.key_digests import NO_KEY  # noqa: PLC0415
     from user_service.contrib.meetings.models import (  # noqa: PLC0415
         ApiBooking,
         Event,

@@ -12,9 +12,6 @@ _ALPHABET = "0123456789abcdefghjkmnpqrstvwxyz"
 # Ids are as unguessable as credentials, because anyone who knows the id of an event can view it and respond.
 ID_LENGTH = 16  # characters: 80 bits
 KEY_LENGTH = 24  # characters: 120 bits
-# The `key_digest` of a participant who was booked by someone else. In a page booking, their user id is appended.
-NO_KEY = "-"
-REVOKED_KEY = "revoked"  # in place of a digest, so that no key matches
 BOOKING_ID_PREFIX = "B"  # of the ids of events that store an API booking
 NAME_MAX_LENGTH = 100
 _INVALID_NAMES = ("", ".", "..")  # a name is a path segment in the API
@@ -55,11 +52,6 @@ def derive_event_id(key: str) -> str:
 def hash_key(key: str) -> str:
     """Return the digest that is stored instead of a key. Random keys of this length need no slow hash."""
     return hashlib.sha256(key.encode()).hexdigest()[:32]
-
-
-def build_keyless_digest(purpose: str, value: str) -> str:
-    """Return a digest by which a repeated request is recognized. No key matches it, because keys have no spaces."""
-    return hash_key(f"{purpose} {value}")
 
 
 def normalize_name(name: str) -> str:

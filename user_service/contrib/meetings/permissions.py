@@ -14,8 +14,10 @@ from common.exceptions import DeniedForEveryAccount
 from user_service.access.models import Caller, Scope
 from user_service.access.services.scopes import reject_outsider
 from user_service.access.services.tokens import enforce_rate_limit
+from user_service.contrib.meetings import key_digests
 from user_service.contrib.meetings.exceptions import KeyRequired
-from user_service.contrib.meetings.identifiers import NO_KEY, hash_key
+from user_service.contrib.meetings.identifiers import hash_key
+from user_service.contrib.meetings.key_digests import KeyDigest
 from user_service.contrib.meetings.models import Event, EventAggregate, Participant
 from user_service.exceptions import UnknownUser
 from user_service.store import tokens, users
@@ -104,7 +106,7 @@ class Credentials:
         if participant.marks and participant.owner:
             return caller is not None and caller.has_scope(Scope.SELF) and caller.user_id == participant.owner.id
         is_caller = caller is not None and participant.is_user and caller.is_self(participant.email)
-        was_booked_by_other = participant.key_digest == NO_KEY + participant.user_id
+        was_booked_by_other = participant.key_digest == key_digests.of_booked_user(participant.user_id)
         is_visitor = was_booked_by_other and participant.email in (self.visitor_email, self.notification_email)
         return (is_caller or is_visitor) and owns_email(participant)
 
@@ -158,8 +160,8 @@ class Credentials:
         if self.rate_limit_key and is_limited:
             enforce_rate_limit(tokens.count_request(f"{limit}:{self.rate_limit_key}", REQUESTS_PER_MINUTE[limit]))
 
-    def matches_key(self, key_digest: str) -> bool:
-        return self.key is not None and compare_digest(hash_key(self.key), key_digest)
+    def matches_key(self, key_digest: KeyDigest) -> bool:
+        return self.key is not None and compare_digest(key_digests.of_key(self.key), key_digest)
 
     def _deny(self, message: str) -> APIException:
         return PermissionDenied(message) if self.key else KeyRequired(message)

@@ -15,7 +15,9 @@ from django.conf import settings
 from django.http import HttpRequest, HttpResponse
 
 from user_service.access.models import Caller, Scope
-from user_service.contrib.meetings.identifiers import build_keyless_digest, generate_key, hash_key
+from user_service.contrib.meetings import key_digests
+from user_service.contrib.meetings.identifiers import generate_key
+from user_service.contrib.meetings.key_digests import KeyDigest
 from user_service.contrib.meetings.models import CanceledMeeting, Event, Participant
 from user_service.contrib.meetings.permissions import Credentials
 from user_service.contrib.pages import cookies
@@ -56,16 +58,20 @@ def _may_keep(key: str | None, event: Event, caller: Caller | None) -> bool:
     return not (is_managed_by(event, caller) and Credentials(key=key).is_organizer(event))
 
 
-def get_response_digest(event: Event, credentials: Credentials, *, is_for_other: bool) -> str | None:
+def get_response_digest(event: Event, credentials: Credentials, *, is_for_other: bool) -> KeyDigest | None:
     """Return the `key_digest` for a new response, or None if it gets the browser's key."""
     if is_for_other:
-        return build_keyless_digest("added", generate_key())
+        return key_digests.generate_unmatched()
     return event.key_digest if credentials.is_organizer(event) else None
 
 
-def build_booking_digest(form_key: str, caller: Caller) -> str:
+def build_booking_digest(form_key: str, caller: Caller) -> KeyDigest:
     """Return the `key_digest` of a booking. The form's key becomes the organizer's, unless a login can manage it."""
-    return build_keyless_digest("login", form_key) if Credentials(caller=caller).creator_id else hash_key(form_key)
+    return (
+        key_digests.of_form("login", form_key)
+        if Credentials(caller=caller).creator_id
+        else key_digests.of_key(form_key)
+    )
 
 
 def can_resubmit_booking(earlier: Event | CanceledMeeting, booking: Event) -> bool:

@@ -6,7 +6,9 @@ from datetime import date, datetime
 from typing import NamedTuple, Self
 
 from common.domain.intervals import intersect, merge, subtract
-from user_service.contrib.meetings.identifiers import NO_KEY, REVOKED_KEY, normalize_name, normalize_name_legacy
+from user_service.contrib.meetings import key_digests
+from user_service.contrib.meetings.identifiers import normalize_name, normalize_name_legacy
+from user_service.contrib.meetings.key_digests import KeyDigest
 from user_service.contrib.meetings.models.answers import Owner
 from user_service.contrib.meetings.models.attendance import (
     compute_left_out,
@@ -153,12 +155,12 @@ class EventAggregate:
         declined = tuple(map(edit, self.event.decline_records))
         return replace(self, event=replace(self.event, decline_records=declined), participants=participants)
 
-    def with_organizer_key(self, key_digest: str) -> Self:
+    def with_organizer_key(self, key_digest: KeyDigest) -> Self:
         """Replace the organizer's key, also for the responses that were saved with it.
 
         The key that follows a revoked one is for a new organizer, who does not take over those responses.
         """
-        is_valid = self.event.key_digest not in (NO_KEY, REVOKED_KEY)
+        is_valid = self.event.key_digest not in (key_digests.NO_KEY, key_digests.REVOKED)
 
         def rekey(participant: Participant) -> Participant:
             has_key = is_valid and self.event.has_organizer_key(participant)
@@ -291,7 +293,7 @@ class CanceledMeeting(NamedTuple):
 
     revision: int
     creator_id: str
-    key_digest: str
+    key_digest: KeyDigest
     title: str = ""
     slot: Slot | None = None
     timezone: str = ""

@@ -32,6 +32,7 @@ from zoneinfo import ZoneInfo
 from common.domain import timezones
 from common.domain.recurrence import iter_series_dates, iter_series_starts
 from common.domain.timezones import from_local, get_day_bounds, to_epoch_minutes, to_local
+from user_service.contrib.meetings.key_digests import KeyDigest
 from user_service.contrib.meetings.models.origins import ApiBooking, Origin, PageBooking, Poll, Rules
 from user_service.contrib.meetings.models.participant import Participant
 from user_service.contrib.meetings.models.times import Slot, move_slot
@@ -134,7 +135,7 @@ class Event:
     """A poll or a booking, and its meetings once it is scheduled.
 
     Attributes:
-        key_digest: The digest of the organizer's key.
+        key_digest: Stands for the organizer's key, if there is one. See `key_digests`.
         origin: Its kind, with the fields that only this kind has. `poll`, `page_booking` and `api_booking` return it if
             it is of that kind.
         slot: The scheduled time. With a `series`, this is its first meeting that is not moved.
@@ -159,7 +160,7 @@ class Event:
 
     id: str
     created_at: datetime
-    key_digest: str
+    key_digest: KeyDigest
     title: str
     origin: Origin
     place: str | None = None

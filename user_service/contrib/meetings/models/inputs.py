@@ -5,6 +5,7 @@ from dataclasses import asdict, dataclass, field, replace
 from datetime import date, datetime
 from typing import Any, NamedTuple, TypedDict
 
+from user_service.contrib.meetings.key_digests import KeyDigest
 from user_service.contrib.meetings.models.event import Event
 from user_service.contrib.meetings.models.origins import Poll
 from user_service.contrib.meetings.models.times import Hours
@@ -19,7 +20,7 @@ class EventInput(Poll):
     title: str
     place: str | None = None
 
-    def to_event(self, *, event_id: str, created_at: datetime, key_digest: str, creator_id: str | None) -> Event:
+    def to_event(self, *, event_id: str, created_at: datetime, key_digest: KeyDigest, creator_id: str | None) -> Event:
         values, poll_values = _split(asdict(self))
         poll = Poll(**poll_values)
         return Event(

@@ -9,6 +9,7 @@ import orjson
 
 from common.domain.intervals import Intervals
 from user_service.contrib.meetings.identifiers import hash_key
+from user_service.contrib.meetings.key_digests import KeyDigest
 from user_service.contrib.meetings.models.answers import (
     Answer,
     LocalHours,
@@ -52,7 +53,7 @@ class Participant:
     """A participant of an event, and their answer.
 
     Attributes:
-        key_digest: The digest of the participant's key.
+        key_digest: Stands for the participant's key, if there is one. See `key_digests`.
         former_name: The normalized name before the last rename.
         notification_email: Where the participant gets notifications, in `language`.
         absences: The dates of a series that the participant declined, in the event's time zone.
@@ -65,7 +66,7 @@ class Participant:
     """
 
     name: str
-    key_digest: str
+    key_digest: KeyDigest
     responded_at: datetime
     answer: Answer = field(default_factory=Marks)
     former_name: str = ""

@@ -6,7 +6,7 @@ from django.conf import settings
 
 from common.web.i18n import get_language_tag
 from user_service.access.models import Caller, Scope
-from user_service.contrib.meetings.identifiers import build_keyless_digest, generate_key, hash_key
+from user_service.contrib.meetings import key_digests
 from user_service.contrib.meetings.models import Event, EventAggregate, Owner, Participant
 from user_service.contrib.meetings.permissions import Credentials
 from user_service.contrib.meetings.services.agenda import get_logged_in_user
@@ -46,14 +46,14 @@ def is_organizers_own(aggregate: EventAggregate, participant: Participant) -> bo
 def without_borrowed_key(aggregate: EventAggregate, participant: Participant) -> Participant:
     """Take the organizer's key from the response of another user, who must not get the organizer's emails."""
     is_borrowed = aggregate.event.has_organizer_key(participant) and not is_organizers_own(aggregate, participant)
-    return replace(participant, key_digest=_build_unmatched_digest()) if is_borrowed else participant
+    return replace(participant, key_digest=key_digests.generate_unmatched()) if is_borrowed else participant
 
 
 def give_to_user(event: Event, participant: Participant, user: User, credentials: Credentials) -> Participant:
     """Make a response this user's, and end its key. The organizer's own response is known by the organizer's key."""
     user_id = user.id or users.get_and_ensure_id(user.email).id  # early releases stored users without an id
     is_organizer = credentials.is_organizer(event) or Credentials(caller=credentials.caller).is_organizer(event)
-    key_digest = event.key_digest if is_organizer else _build_unmatched_digest()
+    key_digest = event.key_digest if is_organizer else key_digests.generate_unmatched()
     language = participant.language or get_language_tag()  # of the invitation
     if marks := participant.marks:  # a week stays with its user
         participant = participant.with_answer(replace(marks, owner=Owner(user_id, user.email)))
@@ -66,7 +66,7 @@ def keep_user_of_week(event: Event, participant: Participant) -> Participant:
         return participant.without_owner()
     if event.has_organizer_key(participant):
         return participant
-    return replace(participant, key_digest=_build_unmatched_digest())
+    return replace(participant, key_digest=key_digests.generate_unmatched())
 
 
 def is_locked(participant: Participant, caller: Caller | None) -> bool:
@@ -91,12 +91,7 @@ def give_to_key(participant: Participant, key: str) -> Participant:
 
     The subscription ends, because the links in its emails can decline. The user of a week keeps that of their account.
     """
-    participant = replace(participant.without_owner(), key_digest=hash_key(key))
+    participant = replace(participant.without_owner(), key_digest=key_digests.of_key(key))
     if participant.is_user and participant.is_addressed_as(participant.email):
         return participant
     return replace(participant, notification_email="", language="", unsubscribed_digest="", unsubscribed_at=None)
-
-
-def _build_unmatched_digest() -> str:
-    """Return a digest that no key matches. It is unique, because an opt-in link finds its participant by it."""
-    return build_keyless_digest("owned", generate_key())

@@ -17,9 +17,9 @@ from django.utils import timezone
 from django.utils.translation import gettext, override
 
 from common.domain.intervals import FOREVER
-from user_service.contrib.meetings import store
+from user_service.contrib.meetings import key_digests, store
 from user_service.contrib.meetings.formatting import format_truncated_list
-from user_service.contrib.meetings.identifiers import REVOKED_KEY, hash_key, normalize_name
+from user_service.contrib.meetings.identifiers import hash_key, normalize_name
 from user_service.contrib.meetings.links import build_event_url
 from user_service.contrib.meetings.models import Event, EventAggregate, FormerEmail, Origin, Owner, Participant
 from user_service.contrib.meetings.services.reserved_time import get_reserved_events, sync_reservations_now
@@ -227,7 +227,7 @@ def _revoke_organizer_key(aggregate: EventAggregate, organizer: User) -> EventAg
 
     The organizer's id is stored as `creator_id`, so that `remove_from_all_events` can still find and report the event.
     """
-    revoked = aggregate.with_organizer_key(REVOKED_KEY)
+    revoked = aggregate.with_organizer_key(key_digests.REVOKED)
     return revoked.with_event(replace(revoked.event, creator_id=organizer.id))
 
 

@@ -3,6 +3,7 @@
 import orjson
 from django.utils import timezone
 
+from user_service.contrib.meetings.key_digests import KeyDigest
 from user_service.contrib.meetings.models import CanceledMeeting, EventAggregate, compute_expiry
 from user_service.contrib.meetings.store.hashes import REVISION_FIELD, fetch_hashes
 from user_service.store import keys
@@ -19,7 +20,7 @@ def get_canceled_meeting(event_id: str) -> CanceledMeeting | None:
     [fields] = fetch_hashes(keys.canceled_meeting(event_id))
     if not fields:
         return None
-    key_digest = fields.get(_KEY_FIELD, b"").decode()
+    key_digest = KeyDigest(fields.get(_KEY_FIELD, b"").decode())
     canceled = CanceledMeeting(int(fields[REVISION_FIELD]), fields[_CREATOR_FIELD].decode(), key_digest)
     if _MEETING_FIELD not in fields:
         return canceled._replace(was_scheduled=_UNSCHEDULED_FIELD not in fields)

@@ -18,9 +18,9 @@ from user_service.contrib.bookings.services import get_booking_to_ignore, get_fe
 from user_service.contrib.events.serializers.participants import ParticipantSerializer
 from user_service.contrib.events.services.events import delete_event
 from user_service.contrib.events.services.scheduling import build_rescheduled
-from user_service.contrib.meetings import store
+from user_service.contrib.meetings import key_digests, store
 from user_service.contrib.meetings.exceptions import KeyRequired, OrganizerCannotDecline, UnknownParticipant
-from user_service.contrib.meetings.identifiers import NO_KEY, REVOKED_KEY, hash_key
+from user_service.contrib.meetings.identifiers import hash_key
 from user_service.contrib.meetings.models import (
     ApiBooking,
     Event,
@@ -78,7 +78,9 @@ def build_attendee(email: str, user_id: str = "", hours: Hours | None = None, **
     """Return a user whom someone else has booked."""
     user = users.get(email)
     answer = Week(owner=Owner(user_id or user.id, email), seen=LocalHours(hours or {}, "UTC"))
-    booked = Participant(name=user.name, key_digest=NO_KEY + user.id, responded_at=CREATED_AT, answer=answer)
+    booked = Participant(
+        name=user.name, key_digest=key_digests.of_booked_user(user.id), responded_at=CREATED_AT, answer=answer
+    )
     return replace(booked, **changes)
 
 
@@ -301,7 +303,7 @@ def test_guest_is_not_the_organizer_of_an_event_without_a_creator() -> None:
     assert not Credentials().is_organizer(build_meeting(creator_id=None).event)
 
 
-@pytest.mark.parametrize(("old", "expected"), [("old", "new"), (REVOKED_KEY, REVOKED_KEY)])
+@pytest.mark.parametrize(("old", "expected"), [("old", "new"), (key_digests.REVOKED, key_digests.REVOKED)])
 def test_new_organizer_key_opens_only_the_responses_of_a_valid_old_key(old: str, expected: str) -> None:
     meeting = build_meeting(build_attendee(ANN, key_digest=old), build_attendee(BOB, key_digest="own"), key_digest=old)
 
