@@ -97,7 +97,7 @@ def reschedule_booking(
     def edit(aggregate: EventAggregate) -> EventAggregate:
         return build_rescheduled(aggregate, slot, series, credentials, without)
 
-    return change_meeting(event_id, edit, IfBusy.DECLINE)
+    return change_meeting(event_id, edit, IfBusy.DECLINE).new
 
 
 def skip_date(event_id: str, day: date, credentials: Credentials) -> None:
@@ -183,7 +183,7 @@ def _build_with_schedule(
 
 def _change_poll(event_id: str, edit: Edit, needs: Needs | None) -> EventAggregate:
     if needs is None:
-        return change_meeting(event_id, edit, IfBusy.BOOK)
+        return change_meeting(event_id, edit, IfBusy.BOOK).new
     return change_meeting(
         event_id, edit, IfBusy.REJECT, get_gains=needs.get_gains, get_blocking=needs.get_blocking, reserves_unread=True
-    )
+    ).new

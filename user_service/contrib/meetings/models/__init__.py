@@ -4,7 +4,7 @@ Integer times are minutes since the Unix epoch, unless they are documented as se
 number of quarter hours since midnight.
 """
 
-from user_service.contrib.meetings.models.aggregate import CanceledMeeting, EventAggregate
+from user_service.contrib.meetings.models.aggregate import CanceledMeeting, EventAggregate, Update
 from user_service.contrib.meetings.models.answers import CURRENT_HOURS, Answer, LocalHours, Marks, Owner, Week
 from user_service.contrib.meetings.models.event import (
     EVENT_STATES,
@@ -82,6 +82,7 @@ __all__ = [
     "Series",
     "Shift",
     "Slot",
+    "Update",
     "Week",
     "apply_changes",
     "compute_expiry",

@@ -275,6 +275,13 @@ class EventAggregate:
         ]
 
 
+class Update(NamedTuple):
+    """A saved edit: the aggregate that it received in its last attempt, and the one that is now stored."""
+
+    old: EventAggregate
+    new: EventAggregate
+
+
 class CanceledMeeting(NamedTuple):
     """What remains of an event that was deleted, until the event would have expired.
 

@@ -12,7 +12,7 @@ from common.exceptions import format_names
 from user_service.contrib.meetings import store
 from user_service.contrib.meetings.exceptions import LeaseLost, NotFree, ReservationConflict, TooManyEventChanges
 from user_service.contrib.meetings.identifiers import normalize_name
-from user_service.contrib.meetings.models import EventAggregate, Slot, change_rules
+from user_service.contrib.meetings.models import EventAggregate, Slot, Update, change_rules
 from user_service.contrib.meetings.models.change_rules import Conflicts, Gains, IfBusy, Outcome
 from user_service.contrib.meetings.models.poll_needs import with_unreserved_time
 from user_service.contrib.meetings.services.availability import get_gain_conflicts
@@ -40,7 +40,7 @@ def change_meeting(  # noqa: PLR0913
     default: EventAggregate | None = None,
     ignored_booking: EventAggregate | None = None,
     reserves_unread: bool = False,
-) -> EventAggregate:
+) -> Update:
     """Like `store.update`, but `if_busy` decides about those who are busy in the time that the edit takes from them.
 
     `edit` is called several times. Reservations of `ignored_booking`, such as a series from which one date is moved,
@@ -121,9 +121,9 @@ def _edit_unchecked(edit: Edit, old: EventAggregate) -> EventAggregate:
     return with_unreserved_time(new.event, new, gains={}, busy={})  # forgets time that the meeting has left
 
 
-def _sync(aggregate: EventAggregate) -> EventAggregate:
-    sync_reservations(aggregate.event.id)
-    return aggregate
+def _sync(update: Update) -> Update:
+    sync_reservations(update.new.event.id)
+    return update
 
 
 def _without_conflicts(gains: Gains, busy: Conflicts) -> Gains:

@@ -6,7 +6,7 @@ from functools import partial
 from django.conf import settings
 
 from user_service.contrib.meetings import store
-from user_service.contrib.meetings.models import EventAggregate, Hours, Owner, Participant
+from user_service.contrib.meetings.models import EventAggregate, Hours, Owner, Participant, Update
 from user_service.contrib.meetings.models.change_rules import Conflicts, Gains, IfBusy
 from user_service.contrib.meetings.models.poll_needs import get_reservation_gains
 from user_service.contrib.meetings.permissions import Credentials
@@ -14,7 +14,7 @@ from user_service.contrib.meetings.services.availability import get_double_booki
 from user_service.contrib.meetings.services.changes import Edit, change_meeting
 
 
-def update_and_reserve(event_id: str, edit: Edit, credentials: Credentials) -> EventAggregate:
+def update_and_reserve(event_id: str, edit: Edit, credentials: Credentials) -> Update:
     """Like `store.update`. If the poll is scheduled, time that is taken is not reserved, and nobody blocks the edit."""
 
     def edit_unscheduled(old: EventAggregate) -> EventAggregate:
@@ -30,9 +30,9 @@ def update_and_reserve(event_id: str, edit: Edit, credentials: Credentials) -> E
 
         return edit(old).map_participants(check_again)
 
-    aggregate = store.update(event_id, edit_unscheduled)  # most responses go to an open poll, and need no check
-    if aggregate.event.slot is None:
-        return aggregate
+    update = store.update(event_id, edit_unscheduled)  # most responses go to an open poll, and need no check
+    if update.new.event.slot is None:
+        return update
     return change_meeting(
         event_id,
         edit_scheduled,

@@ -70,7 +70,11 @@ def move_date(
         ValidationError: The time is more than MAX_MOVE_DAYS from the date.
         NotFree: Somebody else is not free then.
     """
-    return change_meeting(event_id, lambda series: _build_moved(series, day, slot, credentials, without), IfBusy.REJECT)
+
+    def edit(series: EventAggregate) -> EventAggregate:
+        return _build_moved(series, day, slot, credentials, without)
+
+    return change_meeting(event_id, edit, IfBusy.REJECT).new
 
 
 def preview_move(

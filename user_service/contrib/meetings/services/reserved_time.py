@@ -41,6 +41,7 @@ from user_service.contrib.meetings.models import (
     Reservation,
     ReservationState,
     Slot,
+    Update,
     decode_reservations,
     encode_reservations,
     round_to_day,
@@ -109,8 +110,8 @@ def hold_reservations(
     event_id: str,
     slots_by_email: Mapping[str, Sequence[Slot]],
     has_conflicts: Callable[[], object],
-    commit: Callable[[str], EventAggregate],
-) -> EventAggregate:
+    commit: Callable[[str], Update],
+) -> Update:
     """Hold slots for at least one user while `commit` saves the event, and return its result.
 
     `has_conflicts` returns a true value if someone is not free. `commit` receives the lease token. If anything
@@ -125,14 +126,14 @@ def hold_reservations(
     try:
         _write_reservations(lease, emails, held_slots=slots_by_email)
         _wait_for_competitors(lease, emails, has_conflicts)
-        aggregate = commit(lease.token)
+        update = commit(lease.token)
     except LeaseLost:  # the new owner of the lease releases the slots
         raise
     except Exception:
         sync_reservations(event_id)
         raise
     sync_reservations(event_id)
-    return aggregate
+    return update
 
 
 def get_user_reservations(user: User) -> UserReservations:

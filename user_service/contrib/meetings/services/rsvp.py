@@ -78,7 +78,7 @@ def undo_decline(event_id: str, name: str, credentials: Credentials) -> None:
         return change_rules.undo_decline(aggregate, participant)
 
     credentials.check_rate_limit(RateLimit.UPDATE)
-    new = change_meeting(event_id, edit, IfBusy.DECLINE, find_conflicts=partial(_find_undo_conflicts, credentials))
+    new = change_meeting(event_id, edit, IfBusy.DECLINE, find_conflicts=partial(_find_undo_conflicts, credentials)).new
     user = new.get_participant(name)
     if user and compute_left_out(new.event, user) and can_attend(user, credentials):  # the hours are not marked
         with suppress(NotFree):

@@ -13,7 +13,7 @@ from common.clock import current_minute
 from common.domain.group import name_sort_key
 from user_service.contrib.meetings.audit import identify_event, identify_event_id
 from user_service.contrib.meetings.exceptions import LeaseLost, TooManyEventChanges, TooManyParticipants
-from user_service.contrib.meetings.models import MAX_PARTICIPANTS, EventAggregate, Slot
+from user_service.contrib.meetings.models import MAX_PARTICIPANTS, EventAggregate, Slot, Update
 from user_service.contrib.meetings.models.attendance import compute_reserved_time
 from user_service.contrib.meetings.signals import event_updating
 from user_service.contrib.meetings.store.canceled import build_canceled_commands, get_canceled_meeting
@@ -45,7 +45,7 @@ def update(
     edit: Callable[[EventAggregate], EventAggregate],
     lease_token: str = "",
     default: EventAggregate | None = None,
-) -> EventAggregate:
+) -> Update:
     """Atomically save the aggregate that `edit` returns. If the event does not exist, `edit` receives `default`.
 
     `edit` is called again if the event or an affected participant was changed concurrently. Changes of different
@@ -64,14 +64,15 @@ def update(
         if old.event.has_unsaved_shift:
             _save_shift(old)
             continue
-        new = edit(to_visible(old)).with_history(old, current_minute())
+        visible = to_visible(old)
+        new = edit(visible).with_history(old, current_minute())
         for _receiver, completed in event_updating.send(EventAggregate, old=old, new=new):
             new = cast("EventAggregate", completed)
         is_unchanged = old.is_saved and new.event == old.event and new.participants == old.participants
         # With REDIS_REPLICAS, write no-ops too: a retry must still WAIT for the replicas.
         # Compare the stored JSON as well, because `==` ignores `uid` and `booking_id`.
         if is_unchanged and not settings.REDIS_REPLICAS and encode_event(new.event) == fields[EVENT_FIELD]:
-            return old
+            return Update(visible, old)
         adds_participants = len(new.participants) > len(old.participants)
         if adds_participants and len(new.participants) > MAX_PARTICIPANTS:
             raise TooManyParticipants
@@ -89,7 +90,7 @@ def update(
         commands += build_enqueue_sync_commands(event_id, rescheduled_emails)
         if write(compare_and_set(conditions, commands, _build_references(old, new, rescheduled_emails))):
             participants = {name: new.participants[name] for name in sorted(new.participants, key=name_sort_key)}
-            return replace(new, participants=participants, hidden_count=0)
+            return Update(visible, replace(new, participants=participants, hidden_count=0))
         if lease_token and not is_lease_held(event_id, lease_token):
             raise LeaseLost
     raise TooManyEventChanges

@@ -162,7 +162,7 @@ def test_organizer_is_not_taken_for_someone_who_has_declined_with_their_key(
     holder = participants.Holder(key_digest=store.get(poll).event.key_digest)
     participants.save_edited_response(poll, "Eve", ResponseInput(), Credentials(key), holder=holder)
     api_request("PUT", f"/events/{poll}/slot", ann, SLOT)
-    declined = store.update(poll, lambda old: change_rules.withdraw(old, old.participants["eve"]))
+    declined = store.update(poll, lambda old: change_rules.withdraw(old, old.participants["eve"])).new
     assert declined.event.has_organizer_key(declined.declined_participants["eve"])
 
     for browser in (visit(token=ann), visit()):
