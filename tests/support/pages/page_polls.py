@@ -8,11 +8,12 @@ from django.utils.html import strip_tags
 
 from tests.support.access.tokens import auth_headers
 from tests.support.pages.parsing import read_form, read_markup
-from user_service.contrib.events.services.participants import Holder, save_edited_response, save_response
+from user_service.contrib.events.services.participants import save_edited_response, save_response
 from user_service.contrib.meetings import store
 from user_service.contrib.meetings.identifiers import hash_key
 from user_service.contrib.meetings.models import ResponseInput
 from user_service.contrib.meetings.permissions import Credentials
+from user_service.contrib.meetings.services.ownership import Holder
 
 KEY_COOKIES = ("w2meet_event", "w2meet_event_others")  # the active key, and the browser's other keys
 BEN, CLEO = "b" * 24, "c" * 24

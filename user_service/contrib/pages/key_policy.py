@@ -48,6 +48,13 @@ def refresh_keys(request: HttpRequest, response: HttpResponse, event: Event, cal
         activate_key(request, response, event, key, caller)
 
 
+def get_ended_key(event: Event, old: Participant | None, new: Participant, credentials: Credentials) -> str | None:
+    """Return the request's key if it opened an answer before that was saved, and now opens neither it nor the event."""
+    had_key = old is not None and credentials.matches_key(old.key_digest)
+    is_valid = credentials.matches_key(new.key_digest) or credentials.matches_key(event.key_digest)
+    return credentials.key if had_key and not is_valid else None
+
+
 def drop_key(request: HttpRequest, response: HttpResponse, event: Event, key: str) -> None:
     """Remove a key that has ended. The next guest would get it, although other devices may still have it."""
     active_key, keys = cookies.get_key(request), [other for other in cookies.get_all_keys(request) if other != key]

@@ -1,18 +1,64 @@
 """Whose response it is. That is decided when it is made, and only the functions here change it. No name does."""
 
 from dataclasses import replace
+from typing import NamedTuple
 
 from django.conf import settings
+from django.utils.translation import gettext
+from rest_framework.exceptions import PermissionDenied
 
+from common.api.authentication import acts_on_other_user
+from common.exceptions import Conflict
+from common.monitoring.audit import add_request_object
 from common.web.i18n import get_language_tag
 from user_service.access.models import Caller, Scope
+from user_service.audit import identify_user
 from user_service.contrib.meetings import key_digests
-from user_service.contrib.meetings.models import Event, EventAggregate, Owner, Participant
+from user_service.contrib.meetings.key_digests import KeyDigest
+from user_service.contrib.meetings.models import Answer, Event, EventAggregate, Owner, Participant
 from user_service.contrib.meetings.permissions import Credentials
 from user_service.contrib.meetings.services.agenda import get_logged_in_user
 from user_service.models import SharingRule, User, decode_user
 from user_service.services.sharing import get_sharing_or_default
 from user_service.store import users
+
+
+class Holder(NamedTuple):
+    """Who can change a response, instead of whoever has a key of its own.
+
+    Attributes:
+        user: Gets a new response, or the visitor's own.
+        key_digest: Without `user`, that of a new response: the organizer's, or one that no key matches.
+    """
+
+    user: User | None = None
+    key_digest: KeyDigest | None = None
+
+
+NEW_KEY = Holder()
+
+
+def get_responding_user(email: str, credentials: Credentials) -> User:
+    """Return the user whose availability is to be used as a response.
+
+    Raises:
+        PermissionDenied: The caller may not respond for this user. An event key does not permit that.
+        UnknownUser: There is no such user.
+    """
+    caller = credentials.caller
+    if caller is None or not (caller.has_scope(Scope.WRITE_USERS) or caller.is_self(email)):
+        raise PermissionDenied(
+            gettext("Log in as %(email)s to answer with that week, or send intervals.") % {"email": email}
+        )
+    user = users.get_and_ensure_id(email)
+    if not (caller.sees_all or caller.is_self(email)):
+        # Anyone with the link would see when the user is free.
+        if get_sharing_or_default(user).rule == SharingRule.NOBODY:
+            raise PermissionDenied(
+                gettext("%(email)s shares with nobody, so only they can answer with their week.") % {"email": email}
+            )
+        _audit_other_user(user.id)
+    return user
 
 
 def get_user_without_response(aggregate: EventAggregate, caller: Caller | None) -> User | None:
@@ -21,6 +67,37 @@ def get_user_without_response(aggregate: EventAggregate, caller: Caller | None) 
     if user is None or any(other.is_owned_by(user.email, user.id) for other in aggregate.participants.values()):
         return None
     return user
+
+
+def get_new_owner(
+    aggregate: EventAggregate, participant: Participant | None, caller: Caller | None, week_email: str, *, claims: bool
+) -> User | None:
+    """Return the logged-in user if saving gives her an answer: a new one, her week, or marks that she `claims`.
+
+    `participant` is the one who is edited, and `week_email` the user whose week is chosen, if any. Raises Conflict if
+    she claims a second answer.
+    """
+    login = get_logged_in_user(caller)
+    if login is None or (participant and participant.is_owned_by(login.email, login.id)):
+        return None
+    owner = get_user_without_response(aggregate, caller)
+    if week_email:
+        is_claim = week_email == login.email
+    elif participant:
+        is_claim = claims and not participant.reserves_time
+    else:
+        return owner
+    if is_claim and owner is None:
+        raise Conflict(gettext("Your account already has an answer in this poll. Remove that one first."))
+    return owner if is_claim else None
+
+
+def get_needed_login(participant: Participant | None, credentials: Credentials, *, is_for_other: bool) -> str:
+    """Return the id of the logged-in user, unless the answer is that of someone else who has a key."""
+    login = credentials.own_caller
+    if not is_for_other and (participant is None or (participant.marks and participant.owner)):
+        login = credentials.caller  # it owns the answer even if the tab has the organizer's key
+    return login.user_id if login and get_logged_in_user(login) else ""
 
 
 def get_existing_owners(aggregate: EventAggregate) -> set[Owner]:
@@ -49,24 +126,45 @@ def without_borrowed_key(aggregate: EventAggregate, participant: Participant) ->
     return replace(participant, key_digest=key_digests.generate_unmatched()) if is_borrowed else participant
 
 
-def give_to_user(event: Event, participant: Participant, user: User, credentials: Credentials) -> Participant:
-    """Make a response this user's, and end its key. The organizer's own response is known by the organizer's key."""
-    user_id = user.id or users.get_and_ensure_id(user.email).id  # early releases stored users without an id
-    is_organizer = credentials.is_organizer(event) or Credentials(caller=credentials.caller).is_organizer(event)
-    key_digest = event.key_digest if is_organizer else key_digests.generate_unmatched()
-    language = participant.language or get_language_tag()  # of the invitation
-    if marks := participant.marks:  # a week stays with its user
-        participant = participant.with_answer(replace(marks, owner=Owner(user_id, user.email)))
-    return replace(participant, key_digest=key_digest, language=language)
+def give_to_holder(event: Event, new: Participant, holder: Holder, credentials: Credentials) -> Participant:
+    """Decide who can change a new answer.
+
+    Without a holder, it gets the request's key, unless that is the organizer's. Otherwise it keeps its random one.
+    """
+    if holder.user:
+        return _give_to_user(event, new, holder.user, credentials)
+    if holder.key_digest:
+        return replace(new, key_digest=holder.key_digest)
+    if credentials.key and not credentials.matches_key(event.key_digest):
+        return replace(new, key_digest=key_digests.of_key(credentials.key))
+    return new
 
 
-def keep_user_of_week(event: Event, participant: Participant) -> Participant:
-    """Leave the marks that have replaced a week with its user. Its key ends, unless it is the organizer's."""
-    if settings.IS_OPEN:  # anyone can have chosen that week
-        return participant.without_owner()
-    if event.has_organizer_key(participant):
-        return participant
-    return replace(participant, key_digest=key_digests.generate_unmatched())
+def change_answer(
+    aggregate: EventAggregate, old: Participant, answer: Answer | None, holder: Holder, credentials: Credentials
+) -> Participant:
+    """Return the participant with `answer`, if there is one, and with the owner and the key that they then have.
+
+    Raises PermissionDenied if it `is_locked`. Its hours can still be sent back unchanged, such as with a new name.
+    """
+    if answer and is_locked(old, credentials.caller):
+        if answer.has_same_hours(old.answer):
+            return old
+        message = gettext(
+            "Only %(name)s can change these hours, after logging in. "
+            "The organizer can remove the answer, and add one for a guest."
+        )
+        raise PermissionDenied(message % {"name": old.name})
+    caller = credentials.caller
+    if answer and old.owner and caller and not (caller.sees_all or caller.user_id == old.owner.id):
+        _audit_other_user(old.owner.id)
+
+    new = old.with_answer(answer or old.answer)
+    if holder.user and old is credentials.get_own_participant(aggregate):
+        return _give_to_user(aggregate.event, new, holder.user, credentials)
+    if old.is_user and new.marks:
+        return _keep_user_of_week(aggregate.event, new)
+    return new
 
 
 def is_locked(participant: Participant, caller: Caller | None) -> bool:
@@ -95,3 +193,28 @@ def give_to_key(participant: Participant, key: str) -> Participant:
     if participant.is_user and participant.is_addressed_as(participant.email):
         return participant
     return replace(participant, notification_email="", language="", unsubscribed_digest="", unsubscribed_at=None)
+
+
+def _give_to_user(event: Event, participant: Participant, user: User, credentials: Credentials) -> Participant:
+    """Make a response this user's, and end its key. The organizer's own response is known by the organizer's key."""
+    user_id = user.id or users.get_and_ensure_id(user.email).id  # early releases stored users without an id
+    is_organizer = credentials.is_organizer(event) or Credentials(caller=credentials.caller).is_organizer(event)
+    key_digest = event.key_digest if is_organizer else key_digests.generate_unmatched()
+    language = participant.language or get_language_tag()  # of the invitation
+    if marks := participant.marks:  # a week stays with its user
+        participant = participant.with_answer(replace(marks, owner=Owner(user_id, user.email)))
+    return replace(participant, key_digest=key_digest, language=language)
+
+
+def _keep_user_of_week(event: Event, participant: Participant) -> Participant:
+    """Leave the marks that have replaced a week with its user. Its key ends, unless it is the organizer's."""
+    if settings.IS_OPEN:  # anyone can have chosen that week
+        return participant.without_owner()
+    if event.has_organizer_key(participant):
+        return participant
+    return replace(participant, key_digest=key_digests.generate_unmatched())
+
+
+def _audit_other_user(user_id: str) -> None:
+    acts_on_other_user.set(True)
+    add_request_object(identify_user(user_id))

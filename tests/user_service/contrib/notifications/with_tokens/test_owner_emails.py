@@ -271,6 +271,16 @@ def test_user_whom_an_earlier_release_has_saved_with_the_key_of_the_organizer_is
     assert list_recipients(take_emails()) == [ANN]
 
 
+def test_late_answer_that_subscribes_its_owner_gets_the_stored_etag(api_request, poll, ann):
+    poll.schedule_anyway()
+    path = f"/events/{poll.id}/people/Ann"
+
+    saved = api_request("PUT", path, ann, {"email": ANN})
+
+    assert poll.stored.get_participant("Ann").notification_email == ANN
+    assert saved["ETag"] == api_request("GET", path, poll.key)["ETag"]
+
+
 def test_deleted_user_is_not_invited_when_a_reopened_poll_is_scheduled_again(api_request, poll, root, take_emails):
     poll.schedule()
     poll.call("DELETE", "/slot")

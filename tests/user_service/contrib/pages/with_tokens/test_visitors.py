@@ -22,6 +22,7 @@ from user_service.contrib.meetings import store
 from user_service.contrib.meetings.exceptions import KeyRequired, NameTaken, OrganizerCannotDecline, UnknownParticipant
 from user_service.contrib.meetings.models import CanceledMeeting, ResponseInput, change_rules
 from user_service.contrib.meetings.permissions import REQUESTS_PER_MINUTE, Credentials, RateLimit
+from user_service.contrib.meetings.services import ownership
 from user_service.contrib.pages import authentication, key_policy
 from user_service.contrib.pages.calendars.context import build_calendar_row
 from user_service.contrib.pages.context.summary import build_summary
@@ -159,7 +160,7 @@ def test_organizer_is_not_taken_for_someone_who_has_declined_with_their_key(
     poll: str, ann: str, api_request: APIRequest
 ) -> None:
     key = renew_organizer_key(poll)
-    holder = participants.Holder(key_digest=store.get(poll).event.key_digest)
+    holder = ownership.Holder(key_digest=store.get(poll).event.key_digest)
     participants.save_edited_response(poll, "Eve", ResponseInput(), Credentials(key), holder=holder)
     api_request("PUT", f"/events/{poll}/slot", ann, SLOT)
     declined = store.update(poll, lambda old: change_rules.withdraw(old, old.participants["eve"])).new
@@ -327,7 +328,7 @@ def test_link_in_an_email_cannot_delete_a_response_while_no_time_is_scheduled(po
 def test_sharing_rule_does_not_restrict_responses_without_logins(bob: str, api_request: APIRequest) -> None:
     assert api_request("PUT", f"/users/{BOB}/sharing", bob, {"rule": "nobody"}).status_code == 200
 
-    assert participants.get_responding_user(BOB, Credentials(caller=ADMINISTRATOR)).email == BOB
+    assert ownership.get_responding_user(BOB, Credentials(caller=ADMINISTRATOR)).email == BOB
 
 
 def test_link_in_an_email_declines_for_nobody_but_its_recipient(series: str) -> None:
