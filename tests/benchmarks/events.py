@@ -67,8 +67,8 @@ def store(count: int) -> None:
     django.setup()
     from user_service.contrib.events.serializers.events import EventCreateSerializer  # noqa: PLC0415
     from user_service.contrib.events.serializers.participants import ResponseInputSerializer  # noqa: PLC0415
+    from user_service.contrib.events.services.answering import save_response  # noqa: PLC0415
     from user_service.contrib.events.services.events import create_event  # noqa: PLC0415
-    from user_service.contrib.events.services.participants import save_response  # noqa: PLC0415
     from user_service.contrib.meetings.permissions import Credentials  # noqa: PLC0415
 
     rng = random.Random(0)

@@ -8,7 +8,7 @@ from django.utils.html import strip_tags
 
 from tests.support.access.tokens import auth_headers
 from tests.support.pages.parsing import read_form, read_markup
-from user_service.contrib.events.services.participants import save_edited_response, save_response
+from user_service.contrib.events.services.answering import save_edited_response, save_response
 from user_service.contrib.meetings import store
 from user_service.contrib.meetings.identifiers import hash_key
 from user_service.contrib.meetings.models import ResponseInput

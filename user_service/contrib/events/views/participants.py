@@ -18,14 +18,8 @@ from user_service.contrib.events.serializers.participants import (
     ParticipantSerializer,
     ResponseInputSerializer,
 )
-from user_service.contrib.events.services.participants import (
-    accepts_responses,
-    get_participant,
-    remove_participant,
-    renew_participant_key,
-    save_edited_response,
-    save_response,
-)
+from user_service.contrib.events.services.answering import accepts_responses, save_edited_response, save_response
+from user_service.contrib.events.services.participants import get_participant, remove_participant, renew_participant_key
 from user_service.contrib.events.views.base import EVENT_ID_PARAMETER, EventBaseView, OrganizerView
 from user_service.contrib.meetings import store
 from user_service.contrib.meetings.exceptions import EventClosed, UnknownParticipant

@@ -9,9 +9,9 @@ from django.utils import timezone
 from django.utils.translation import gettext, gettext_lazy
 
 from common.exceptions import Conflict, InvalidRequest
+from user_service.contrib.events.services.answering import attend_as_organizer
 from user_service.contrib.events.services.events import update_event
 from user_service.contrib.events.services.participants import (
-    attend_as_organizer,
     get_removable_participant,
     is_removal_a_decline,
     remove_participant,

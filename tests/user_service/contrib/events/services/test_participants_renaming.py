@@ -7,7 +7,7 @@ import pytest
 from common.domain.week import DAYS
 from tests.support.api.problems import assert_problem
 from tests.support.meetings.events import TUESDAY_NOON
-from user_service.contrib.events.services.participants import add_participant, save_edited_response
+from user_service.contrib.events.services.answering import add_participant, save_edited_response
 from user_service.contrib.meetings.exceptions import NameTaken
 from user_service.contrib.meetings.models import ResponseInput
 from user_service.contrib.meetings.permissions import Credentials

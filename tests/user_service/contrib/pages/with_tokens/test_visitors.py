@@ -16,7 +16,7 @@ from tests.support.pages.page_polls import KEY_COOKIES
 from user_service.access.authentication import authenticate_token
 from user_service.access.models import ADMINISTRATOR, Scope
 from user_service.contrib.calendars.models import Calendar, CalendarKind, CalendarState, MissingCalendar
-from user_service.contrib.events.services import participants
+from user_service.contrib.events.services import answering, participants
 from user_service.contrib.events.services.events import renew_organizer_key
 from user_service.contrib.meetings import store
 from user_service.contrib.meetings.exceptions import KeyRequired, NameTaken, OrganizerCannotDecline, UnknownParticipant
@@ -47,7 +47,7 @@ def poll(api_request: APIRequest, ann: str) -> str:
     """The id of Ann's poll, to which the guests Cleo and Dan have responded. Cleo has corrected her name from Clio."""
     event_id: str = api_request("POST", "/events", ann, LUNCH).json()["id"]
     for name, key in (("Clio", CLEO), ("Cleo", CLEO), ("Dan", DAN)):
-        participants.save_edited_response(event_id, name, ResponseInput(), Credentials(key))
+        answering.save_edited_response(event_id, name, ResponseInput(), Credentials(key))
     return event_id
 
 
@@ -161,7 +161,7 @@ def test_organizer_is_not_taken_for_someone_who_has_declined_with_their_key(
 ) -> None:
     key = renew_organizer_key(poll)
     holder = ownership.Holder(key_digest=store.get(poll).event.key_digest)
-    participants.save_edited_response(poll, "Eve", ResponseInput(), Credentials(key), holder=holder)
+    answering.save_edited_response(poll, "Eve", ResponseInput(), Credentials(key), holder=holder)
     api_request("PUT", f"/events/{poll}/slot", ann, SLOT)
     declined = store.update(poll, lambda old: change_rules.withdraw(old, old.participants["eve"])).new
     assert declined.event.has_organizer_key(declined.declined_participants["eve"])
@@ -238,7 +238,7 @@ def test_guest_has_a_key_before_responding_but_cannot_subscribe_yet(poll: str) -
 
 
 def test_key_opens_each_of_its_responses(poll: str) -> None:
-    participants.save_response(poll, "Eve", ResponseInput(), Credentials(DAN))
+    answering.save_response(poll, "Eve", ResponseInput(), Credentials(DAN))
 
     for name in ("Dan", "Eve"):
         assert visit(DAN).get(f"/event/{poll}?person={name}").context["participant"].name == name
@@ -252,20 +252,20 @@ def test_changed_response_gets_no_new_key(poll: str, ann: str, api_request: APIR
 
 def test_participant_can_neither_add_others_nor_renew_a_key(poll: str) -> None:
     with pytest.raises(PermissionDenied):
-        participants.add_participant(poll, "Eve", ResponseInput(), Credentials(CLEO))
+        answering.add_participant(poll, "Eve", ResponseInput(), Credentials(CLEO))
     with pytest.raises(PermissionDenied):
         participants.renew_participant_key(poll, "Cleo", Credentials(CLEO))
 
 
 def test_rename_reaches_only_the_response_that_the_form_showed(poll: str) -> None:
-    participants.save_response(poll, "Eve", ResponseInput(), Credentials(DAN))  # one key for two responses
+    answering.save_response(poll, "Eve", ResponseInput(), Credentials(DAN))  # one key for two responses
 
     with pytest.raises(NameTaken):
-        participants.save_edited_response(poll, "Dan", None, Credentials(DAN), "Eve")
+        answering.save_edited_response(poll, "Dan", None, Credentials(DAN), "Eve")
     with pytest.raises(UnknownParticipant):
-        participants.save_edited_response(poll, "Max", None, Credentials(renew_organizer_key(poll)), "Removed")
-    participants.save_edited_response(poll, "Eva", None, Credentials(DAN), "Eve")
-    participants.save_edited_response(poll, "Cleopatra", None, Credentials(CLEO), "Dan")
+        answering.save_edited_response(poll, "Max", None, Credentials(renew_organizer_key(poll)), "Removed")
+    answering.save_edited_response(poll, "Eva", None, Credentials(DAN), "Eve")
+    answering.save_edited_response(poll, "Cleopatra", None, Credentials(CLEO), "Dan")
 
     assert set(store.get(poll).participants) == {"cleopatra", "dan", "eva"}
 
@@ -282,7 +282,7 @@ def test_only_whoever_has_declined_gets_their_emails_back(
     organizer = Credentials(renew_organizer_key(poll), authenticate_token(root))
 
     for name, email, is_subscribed in (("Eve", "", False), ("Ann", ANN, False), ("Cleo", "", True), ("Bob", BOB, True)):
-        saved = participants.save_response(poll, name, ResponseInput(email=email), organizer)
+        saved = answering.save_response(poll, name, ResponseInput(email=email), organizer)
         assert bool(saved.participant.notification_email) == is_subscribed, name
 
 
