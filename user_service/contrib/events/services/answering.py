@@ -36,8 +36,8 @@ from user_service.contrib.meetings.models import (
     ResponseInput,
     change_rules,
 )
+from user_service.contrib.meetings.models.attendance import add_meeting_hours
 from user_service.contrib.meetings.models.change_rules import Gains, IfBusy
-from user_service.contrib.meetings.models.reopening import add_meeting_hours
 from user_service.contrib.meetings.permissions import Credentials, RateLimit
 from user_service.contrib.meetings.services.availability import get_double_bookings
 from user_service.contrib.meetings.services.changes import change_meeting

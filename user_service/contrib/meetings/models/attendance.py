@@ -1,14 +1,16 @@
 """Which days and meetings of an event suit a participant."""
 
+from collections.abc import Iterable, Iterator
 from datetime import date, datetime
 from zoneinfo import ZoneInfo
 
+from common.domain import week
 from common.domain.intervals import Intervals, clip, iter_whole_days, merge, subtract
-from common.domain.timezones import DAY_MINUTES, get_timezone, to_epoch_minutes
+from common.domain.timezones import DAY_MINUTES, get_timezone, to_epoch_minutes, to_local
 from user_service.contrib.meetings.models.answers import Marks
 from user_service.contrib.meetings.models.event import Event
 from user_service.contrib.meetings.models.participant import Participant
-from user_service.contrib.meetings.models.times import Slot, hours_to_intervals
+from user_service.contrib.meetings.models.times import Hours, Slot, hours_to_intervals
 
 # How far a participant's local day can reach beyond the window of an all-day event: the length of a day plus up to
 # 26 hours between UTC offsets, rounded up to whole days.
@@ -70,6 +72,15 @@ def compute_marked_intervals(event: Event, marks: Marks, start: int, end: int) -
     return get_free_days(event, marked, get_timezone(marks.timezone), lookup_range, needs_whole_day=False)
 
 
+def add_meeting_hours(marks: Hours, event: Event, meetings: Iterable[Slot], timezone: str) -> Hours:
+    """Return `marks`, which are in `timezone`, with the hours of these meetings of a poll."""
+    hours = dict(marks)
+    for day, quarters in _iter_local_quarters(event, meetings, timezone):
+        key = str(day) if event.get_poll().dates else week.DAYS[day.weekday()]
+        hours[key] = hours.get(key, week.NEVER) | quarters
+    return hours
+
+
 def compute_added_intervals(event: Event, participant: Participant, start: int, end: int) -> Intervals:
     """Return the time that someone else has marked for the owner of a response. It counts like a guest's."""
     marks = participant.marks
@@ -123,3 +134,16 @@ def get_free_days(
         if not subtract([needed], free):
             free_days.append((start, end))
     return merge(free_days)
+
+
+def _iter_local_quarters(event: Event, meetings: Iterable[Slot], timezone: str) -> Iterator[tuple[date, int]]:
+    """Yield the parts of the meetings, each as a local date and a bitmask. A whole day is its date in every zone."""
+    tz = get_timezone(timezone)
+    for start, end in meetings:
+        if day := event.all_day_date((start, end)):
+            yield day, week.ALL_DAY
+            continue
+        for minute in (*range(start, end, week.QUARTER_MINUTES), end - 1):
+            local = to_local(minute, tz)
+            quarter = (local.hour * 60 + local.minute) // week.QUARTER_MINUTES
+            yield local.date(), week.day_from_range(quarter, quarter + 1)

@@ -13,6 +13,7 @@ from common.domain.timezones import get_day_bounds
 from user_service.contrib.meetings.models import change_rules
 from user_service.contrib.meetings.models.aggregate import EventAggregate
 from user_service.contrib.meetings.models.attendance import (
+    add_meeting_hours,
     compute_added_intervals,
     compute_reserved_time,
     compute_unmarked_meetings,
@@ -21,7 +22,6 @@ from user_service.contrib.meetings.models.attendance import (
 from user_service.contrib.meetings.models.change_rules import Conflicts, Gain, Gains
 from user_service.contrib.meetings.models.event import Event
 from user_service.contrib.meetings.models.participant import Participant
-from user_service.contrib.meetings.models.reopening import add_meeting_hours
 from user_service.contrib.meetings.models.times import Slot
 
 # The names of participants, or True for all whom the poll needs.

@@ -3,16 +3,14 @@
 A week does not return, because its user may have stopped sharing it. Nor does a response that its author has deleted.
 """
 
-from collections.abc import Iterable, Iterator
 from dataclasses import replace
-from datetime import date
 
 from common.domain import week
-from common.domain.timezones import get_timezone, to_local
 from user_service.contrib.meetings.models.aggregate import EventAggregate
+from user_service.contrib.meetings.models.attendance import add_meeting_hours
 from user_service.contrib.meetings.models.event import Event
 from user_service.contrib.meetings.models.participant import MAX_PARTICIPANTS, Participant
-from user_service.contrib.meetings.models.times import Hours, Slot
+from user_service.contrib.meetings.models.times import Hours
 
 
 def with_declined_hours(event: Event, participant: Participant) -> Participant:
@@ -33,15 +31,6 @@ def returns_when_reopened(declined: Participant) -> bool:
     return bool(declined.marks and declined.marks.declined)
 
 
-def add_meeting_hours(marks: Hours, event: Event, meetings: Iterable[Slot], timezone: str) -> Hours:
-    """Return `marks`, which are in `timezone`, with the hours of these meetings of a poll."""
-    hours = dict(marks)
-    for day, quarters in _iter_local_quarters(event, meetings, timezone):
-        key = str(day) if event.get_poll().dates else week.DAYS[day.weekday()]
-        hours[key] = hours.get(key, week.NEVER) | quarters
-    return hours
-
-
 def without_return(aggregate: EventAggregate, name: str) -> EventAggregate:
     """Keep the response of this declined participant from returning when the poll is reopened."""
     return aggregate.map_participants(lambda other: without_declined_hours(other) if other.name == name else other)
@@ -56,19 +45,6 @@ def reopen(old: EventAggregate, event: Event) -> EventAggregate:
             hours, if_needed = _subtract(marks.hours, marks.declined), _subtract(marks.if_needed, marks.declined)
             new = new.with_returned(declined.with_answer(replace(marks, hours=hours, if_needed=if_needed)))
     return new.map_participants(lambda participant: replace(without_declined_hours(participant), absences=()))
-
-
-def _iter_local_quarters(event: Event, meetings: Iterable[Slot], timezone: str) -> Iterator[tuple[date, int]]:
-    """Yield the parts of the meetings, each as a local date and a bitmask. A whole day is its date in every zone."""
-    tz = get_timezone(timezone)
-    for start, end in meetings:
-        if day := event.all_day_date((start, end)):
-            yield day, week.ALL_DAY
-            continue
-        for minute in (*range(start, end, week.QUARTER_MINUTES), end - 1):
-            local = to_local(minute, tz)
-            quarter = (local.hour * 60 + local.minute) // week.QUARTER_MINUTES
-            yield local.date(), week.day_from_range(quarter, quarter + 1)
 
 
 def _subtract(hours: Hours, removed: Hours) -> Hours:
