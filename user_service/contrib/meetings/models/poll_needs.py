@@ -46,27 +46,32 @@ class Needs:
     def get_gains(self, old: EventAggregate, new: EventAggregate, now: datetime) -> Gains:
         """Return what to check. The names in `if_free` stay as given. Someone who has not responded is never free."""
         gains = self._get_new_time(old, new, now) if old.event.meetings != new.event.meetings else {}
-        named = () if self.if_free is True else self.if_free or ()
+        if old.event.slot is None:
+            return gains
+
+        # A user's meeting that gains time, or for which she is named, is checked in all the time that she lacks.
         buffered_names = self._get_buffered_names(new)
-        for name in dict.fromkeys([*gains, *named]) if old.event.slot else ():
+        for name in dict.fromkeys([*gains, *self._names]):
             user = old.get_participant(name)
             if not (user and user.reserves_time):
                 continue
-            # A meeting that gains time, or for which she is named, is checked in all the time that she does not have.
-            reserved = compute_reserved_time(old.event, user)
-            missing = subtract(old.event.without_dates(user.absences).meetings, reserved)
-            by_slot = {gain.slot: gain for gain in gains.get(name, ())}
-            checked = new.event.upcoming_meetings(now) if name in named else by_slot
-            incomplete = [slot for slot in checked if clip(missing, *slot)]
+            own_gains = gains.get(name, ())
+            meetings = new.event.upcoming_meetings(now) if name in self._names else [gain.slot for gain in own_gains]
             buffer = self.buffer if name in buffered_names else 0
-            by_slot.update((gain.slot, gain) for gain in change_rules.compute_gains(incomplete, buffer, reserved))
+            lacking = _compute_lacking_time(old.event, user, meetings, buffer)
+            by_slot = {gain.slot: gain for gain in (*own_gains, *lacking)}  # the lacking time includes the new time
             gains[name] = tuple(sorted(by_slot.values()))
         return gains
+
+    @property
+    def _names(self) -> Sequence[str]:
+        """The names that `if_free` lists."""
+        return () if self.if_free is True or self.if_free is None else self.if_free
 
     def _get_buffered_names(self, aggregate: EventAggregate) -> Sequence[str]:
         if self.if_free is True:
             return [participant.name for participant in aggregate.required_participants]
-        return self.if_free or ()
+        return self._names
 
     def _get_new_time(self, old: EventAggregate, new: EventAggregate, now: datetime) -> dict[str, tuple[Gain, ...]]:
         users = [participant for _, participant in new.reserving_participants]
@@ -87,13 +92,12 @@ class Needs:
     def get_blocking(self, aggregate: EventAggregate, busy: Conflicts) -> Conflicts:
         """Return those conflicts with which the poll cannot meet."""
         dates = {slot: day for day, slot in aggregate.event.meetings_by_date.items()}
-        named = () if self.if_free is True else self.if_free
         required = self._get_required(aggregate)
         dates_below_quorum = _get_dates_below_quorum(aggregate, busy) if self.if_free in (None, True) else set()
         blocking = {}
         for name, slots in busy.items():
             participant = aggregate.get_participant(name)
-            if participant is None or name in (named or ()):
+            if participant is None or name in self._names:
                 days = set(dates.values())
             elif participant.reserves_time or self.if_free is True:
                 days = set(dates.values()) if aggregate.resolve_name(name) in required else dates_below_quorum
@@ -184,6 +188,14 @@ def follow_timezone_change(old: Event, new: EventAggregate) -> EventAggregate:
         return replace(participant, unreserved=merge(moved))
 
     return new.map_participants(move)
+
+
+def _compute_lacking_time(old: Event, user: Participant, meetings: Sequence[Slot], buffer: int) -> tuple[Gain, ...]:
+    """Return all that a user would gain from those of `meetings` that overlap time which `old` has not reserved."""
+    reserved = compute_reserved_time(old, user)
+    missing = subtract(old.without_dates(user.absences).meetings, reserved)
+    incomplete = [slot for slot in meetings if clip(missing, *slot)]
+    return change_rules.compute_gains(incomplete, buffer, reserved)
 
 
 def _with_unreserved(event: Event, participant: Participant, time: Intervals) -> Participant:
