@@ -117,7 +117,7 @@ class Credentials:
         """
         event, participants = aggregate.event, list(aggregate.participants.values())
         if not self.is_organizer(event):  # an organizer cannot decline, but someone who was added with their key can
-            participants += aggregate.declined_participants.values()
+            participants += aggregate.absent_participants.values()
         for participant in participants:
             if self.matches_key(participant.key_digest):
                 return participant

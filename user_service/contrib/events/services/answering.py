@@ -148,7 +148,7 @@ def attend_as_organizer(event_id: str, credentials: Credentials) -> None:
     meetings = event.upcoming_meetings(timezone.now())
     if not (user and event.poll and meetings) or credentials.get_own_participant(aggregate):
         return
-    name = choose_unique_name(user.name, [*aggregate.participants, *aggregate.declined_participants])
+    name = choose_unique_name(user.name, [*aggregate.participants, *aggregate.absent_participants])
     response = ResponseInput(hours=add_meeting_hours({}, event, meetings, event.timezone), timezone=event.timezone)
     marks = Marks(owner=Owner(user.id, user.email))
     visitor = Participant(name=name, key_digest=key_digests.NO_KEY, responded_at=timezone.now(), answer=marks)
@@ -249,7 +249,7 @@ def _get_open_poll(event: Event, credentials: Credentials, now: datetime) -> Pol
 
 def _with_former_subscription(aggregate: EventAggregate, participant: Participant) -> Participant:
     """Give someone who has declined, and is added again, the emails that they had. A guest is known by their name."""
-    for declined in aggregate.declined_participants.values():
+    for declined in aggregate.absent_participants.values():
         has_same_name = normalize_name(declined.name) == normalize_name(participant.name)
         if declined.user_id == participant.user_id and (participant.is_user or has_same_name):
             return participant.with_subscription_of(declined)
@@ -267,7 +267,7 @@ def _put_participant(
     if participant != existing:  # repeating an answer keeps its timestamp
         participant = replace(participant, responded_at=now.replace(microsecond=0))
 
-    declined = None if existing else aggregate.declined_participants.get(normalize_name(participant.name))
+    declined = None if existing else aggregate.absent_participants.get(normalize_name(participant.name))
     was_required = declined.was_required if declined else stored_name in aggregate.event.required_names
     remaining = aggregate.without_participant(stored_name)
     required_names = set(remaining.event.required_names) - {new_name}

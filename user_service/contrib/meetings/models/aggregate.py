@@ -77,7 +77,7 @@ class EventAggregate:
     @property
     def has_required(self) -> bool:
         """Whether the organizer has chosen who must come. The others stay optional even if all of those decline."""
-        return bool(self.event.required_names) or any(each.was_required for each in self.declined_participants.values())
+        return bool(self.event.required_names) or any(each.was_required for each in self.absent_participants.values())
 
     @property
     def required_participants(self) -> list[Participant]:
@@ -150,10 +150,10 @@ class EventAggregate:
         return replace(self, event=event, participants=participants)
 
     def map_participants(self, edit: Callable[[Participant], Participant]) -> Self:
-        """Return the aggregate with `edit` applied to each participant, including those who have declined."""
+        """Return the aggregate with `edit` applied to each participant, including the absent ones."""
         participants = {name: edit(participant) for name, participant in self.participants.items()}
-        declined = tuple(map(edit, self.event.decline_records))
-        return replace(self, event=replace(self.event, decline_records=declined), participants=participants)
+        absent = tuple(map(edit, self.event.absent_records))
+        return replace(self, event=replace(self.event, absent_records=absent), participants=participants)
 
     def with_organizer_key(self, key_digest: KeyDigest) -> Self:
         """Replace the organizer's key, also for the responses that were saved with it.
@@ -170,18 +170,18 @@ class EventAggregate:
         return rekeyed.with_event(replace(rekeyed.event, key_digest=key_digest))
 
     @property
-    def declined_participants(self) -> dict[str, Participant]:
+    def absent_participants(self) -> dict[str, Participant]:
         """Those who are out of the meeting and have not been added again, by normalized name. See `has_declined`."""
         user_ids = {participant.user_id for participant in self.user_participants}
-        absent_names = set(self.exclude_participants([declined.name for declined in self.event.decline_records]))
+        absent_names = set(self.exclude_participants([absent.name for absent in self.event.absent_records]))
         return {
-            normalize_name(declined.name): declined
-            for declined in self.event.decline_records
-            if declined.user_id not in user_ids and declined.name in absent_names
+            normalize_name(absent.name): absent
+            for absent in self.event.absent_records
+            if absent.user_id not in user_ids and absent.name in absent_names
         }
 
     def has_declined(self, absent: Participant) -> bool:
-        """Return whether one of the `declined_participants` chose that. If not, a booking went ahead without them."""
+        """Return whether one of the `absent_participants` chose that. If not, a booking went ahead without them."""
         return absent.name in self.event.withdrawn_names
 
     def with_history(self, previous: Self, now: int) -> Self:

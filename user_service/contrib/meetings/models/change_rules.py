@@ -129,7 +129,7 @@ def resolve(old: EventAggregate, new: EventAggregate, busy: Conflicts, if_busy: 
 
     is_rescheduled = old.event.meetings != new.event.meetings
     dates = {slot: day for day, slot in new.event.meetings_by_date.items()}
-    declined_names = {participant.name for participant in old.declined_participants.values()}
+    declined_names = {participant.name for participant in old.absent_participants.values()}
     blocking, declined = {}, {}
     for name, slots in busy.items():
         participant, previous = new.participants[new.resolve_name(name)], old.get_participant(name)
@@ -166,7 +166,7 @@ def iter_declined_time(aggregate: EventAggregate) -> Iterator[tuple[Participant,
         margin = min(event.buffer, (end - start - 1) // 2)
         return start + margin, end - margin
 
-    for participant in aggregate.declined_participants.values():
+    for participant in aggregate.absent_participants.values():
         if not _was_only_busy(aggregate, participant):
             yield participant, merge(map(without_buffer, event.slots_by_date.values()))
     for participant in aggregate.participants.values():
@@ -184,7 +184,7 @@ def reschedule(
     """Give a meeting the schedule of `event`. If it has none, the poll is reopened, and all declines end.
 
     A decline holds while the meeting overlaps the declined time. If no regular meeting overlaps any more, those of the
-    `declined_participants` who are `reinvitable` attend them again, unless they have unsubscribed and would not hear of
+    `absent_participants` who are `reinvitable` attend them again, unless they have unsubscribed and would not hear of
     it. An optional attendee who was only busy does so at any new time. A moved date keeps its time, and so stays
     declined, even if that becomes its regular time.
     """
@@ -375,24 +375,24 @@ def change_timezone(aggregate: EventAggregate, old: Event) -> EventAggregate:
 
 def add(old: EventAggregate, participant: Participant) -> EventAggregate:
     """Add a user to a booking. That ends their decline, but they stay unsubscribed."""
-    own = [declined for declined in old.event.decline_records if declined.user_id == participant.user_id]
+    own = [declined for declined in old.event.absent_records if declined.user_id == participant.user_id]
     if own and own[-1].has_unsubscribed:
         participant = participant.with_subscription_of(own[-1])
     own_names = {participant.name, *(declined.name for declined in own)}
     event = replace(
         old.event,
         withdrawn_names=tuple(name for name in old.event.withdrawn_names if name not in own_names),
-        decline_records=tuple(declined for declined in old.event.decline_records if declined not in own),
+        absent_records=tuple(declined for declined in old.event.absent_records if declined not in own),
     )
     return old.with_event(event).with_participant(participant.name, participant)
 
 
 def remove(old: EventAggregate, participant: Participant) -> EventAggregate:
-    """Remove a participant, or one of the `declined_participants`, with all that they have declined."""
+    """Remove a participant, or one of the `absent_participants`, with all that they have declined."""
     event = replace(
         old.event,
         withdrawn_names=tuple(name for name in old.event.withdrawn_names if name != participant.name),
-        decline_records=tuple(other for other in old.declined_participants.values() if other != participant),
+        absent_records=tuple(other for other in old.absent_participants.values() if other != participant),
     )
     return old.with_event(event).without_participant(old.resolve_name(participant.name))
 
@@ -404,7 +404,7 @@ def withdraw(old: EventAggregate, participant: Participant, *, has_declined: boo
     event = replace(
         new.event,
         withdrawn_names=(*new.event.withdrawn_names, participant.name) if has_declined else new.event.withdrawn_names,
-        decline_records=(*new.event.decline_records, record)[-MAX_PARTICIPANTS:],
+        absent_records=(*new.event.absent_records, record)[-MAX_PARTICIPANTS:],
     )
     return new.with_event(event)
 
@@ -416,9 +416,9 @@ def decline(old: EventAggregate, participant: Participant, now: datetime) -> Eve
 
 
 def undo_decline(old: EventAggregate, declined: Participant) -> EventAggregate:
-    """Let one of the `declined_participants` attend again. Single dates that they had declined stay declined."""
-    others = tuple(other for other in old.declined_participants.values() if other != declined)
-    event = replace(old.event, decline_records=others)
+    """Let one of the `absent_participants` attend again. Single dates that they had declined stay declined."""
+    others = tuple(other for other in old.absent_participants.values() if other != declined)
+    event = replace(old.event, absent_records=others)
     return old.with_event(event).with_returned(without_declined_hours(declined))
 
 
@@ -442,7 +442,7 @@ def accept_date(old: EventAggregate, participant: Participant, day: date) -> Eve
 
 
 def _was_only_busy(aggregate: EventAggregate, absent: Participant) -> bool:
-    """Return whether neither this one of the `declined_participants` nor the organizer has chosen their absence."""
+    """Return whether neither this one of the `absent_participants` nor the organizer has chosen their absence."""
     return absent.is_optional and not aggregate.has_declined(absent)
 
 

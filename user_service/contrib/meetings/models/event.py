@@ -146,9 +146,9 @@ class Event:
         creator_id: The user whose token created the event.
         withdrawn_names: The display names of the participants who declined the meeting, that is, who removed their
             response after the event was scheduled.
-        decline_records: The records of those participants, so that they can return. Releases before 1.7 stored only the
-            names. It includes those who were added again, unlike `EventAggregate.declined_participants`, and those
-            without whom a booking went ahead, who are not in `withdrawn_names`.
+        absent_records: Those participants, and those without whom a booking went ahead, so that they can return.
+            Releases before 1.7 stored only the names. Unlike `EventAggregate.absent_participants`, it includes those
+            who were added again.
         deleted_attendee_count: How many users were deleted while they had an upcoming meeting of this event. An
             API booking counts them since its last PUT.
         former_emails: Oldest first. They keep the links in earlier invitations working.
@@ -173,7 +173,7 @@ class Event:
     withdrawn_names: tuple[str, ...] = ()
     past_schedules: tuple[PastSchedule, ...] = ()
     deleted_attendee_count: int = 0
-    decline_records: tuple[Participant, ...] = ()
+    absent_records: tuple[Participant, ...] = ()
     former_emails: tuple[FormerEmail, ...] = ()
     shifts: tuple[Shift, ...] = field(default=(), compare=False)
     has_unsaved_shift: bool = field(default=False, compare=False)

@@ -38,8 +38,8 @@ def without_return(aggregate: EventAggregate, name: str) -> EventAggregate:
 
 def reopen(old: EventAggregate, event: Event) -> EventAggregate:
     """Return the aggregate with `event`, in which all declines have ended."""
-    new = old.with_event(replace(event, withdrawn_names=(), decline_records=()))
-    for declined in old.declined_participants.values():
+    new = old.with_event(replace(event, withdrawn_names=(), absent_records=()))
+    for declined in old.absent_participants.values():
         marks = declined.marks
         if marks and marks.declined and len(new.participants) < MAX_PARTICIPANTS:
             hours, if_needed = _subtract(marks.hours, marks.declined), _subtract(marks.if_needed, marks.declined)

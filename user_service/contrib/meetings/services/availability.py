@@ -234,7 +234,7 @@ def _get_invited_time(aggregates: Sequence[EventAggregate], user: Availability) 
     invited: list[Slot] = []
     for aggregate in aggregates:
         event = aggregate.event
-        if any(each.user_id == user.id for each in event.decline_records):
+        if any(each.user_id == user.id for each in event.absent_records):
             invited += [event.localize_slot(slot, user.timezone) for slot in event.meetings]
         for each in aggregate.user_participants:
             if each.user_id == user.id:

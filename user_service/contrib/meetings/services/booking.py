@@ -61,7 +61,7 @@ def filter_bookable(caller: Caller | None, participants: Iterable[Participant]) 
 
 def get_reinvitable_participants(caller: Caller | None, aggregate: EventAggregate) -> list[Participant]:
     """Return the participants who declined a booking and can be invited again: they would get the invitation."""
-    declined = aggregate.declined_participants.values()
+    declined = aggregate.absent_participants.values()
     return filter_bookable(caller, [participant for participant in declined if not participant.has_unsubscribed])
 
 

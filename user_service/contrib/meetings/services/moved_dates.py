@@ -113,7 +113,7 @@ def extract_date(series: EventAggregate, day: date) -> EventAggregate:
     if series.event.is_only_regular_date(day):
         raise Conflict(gettext("No other date has the regular time. Reschedule the series instead."))
     event = with_booking_time(series.event.as_single_meeting(slot), slot, None)
-    meeting = series.with_event(replace(event, withdrawn_names=(), decline_records=()))
+    meeting = series.with_event(replace(event, withdrawn_names=(), absent_records=()))
     for participant in series.participants.values():
         if day in participant.absences:
             meeting = change_rules.withdraw(meeting, participant, has_declined=False)

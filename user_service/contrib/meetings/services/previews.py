@@ -39,7 +39,7 @@ class BookingPreview:
 
     @property
     def absent_names(self) -> list[str]:
-        return [other.name for other in self.outcome.aggregate.declined_participants.values()]
+        return [other.name for other in self.outcome.aggregate.absent_participants.values()]
 
     @property
     def needs_confirmation(self) -> bool:
@@ -77,11 +77,11 @@ def preview_booking(old: EventAggregate, new: EventAggregate) -> BookingPreview:
         outcome=outcome,
         skipped=skipped,
         dropped=change_rules.compute_dropped_meetings(old.event, new.event),
-        invited_again=[participants[name].name for name in participants if name in old.declined_participants],
+        invited_again=[participants[name].name for name in participants if name in old.absent_participants],
         busy_optional_names=[
             other.name
             for name, other in new.participants.items()
-            if other.is_optional and name not in participants and name not in old.declined_participants
+            if other.is_optional and name not in participants and name not in old.absent_participants
         ],
     )
 

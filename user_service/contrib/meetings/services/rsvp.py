@@ -67,7 +67,7 @@ def undo_decline(event_id: str, name: str, credentials: Credentials) -> None:
 
     def edit(aggregate: EventAggregate) -> EventAggregate:
         attending = aggregate.get_participant(name)
-        participant = attending or aggregate.declined_participants.get(normalize_name(name))
+        participant = attending or aggregate.absent_participants.get(normalize_name(name))
         if participant is None or (participant.is_user and not owns_email(participant)):
             raise UnknownParticipant(name)
         credentials.check_participant(participant)

@@ -208,7 +208,7 @@ def _change_email(user: User, new_email: str, aggregate: EventAggregate) -> tupl
 
 
 def _get_all_participants(aggregate: EventAggregate) -> list[Participant]:
-    return [*aggregate.participants.values(), *aggregate.event.decline_records]
+    return [*aggregate.participants.values(), *aggregate.event.absent_records]
 
 
 def _has_organizer_rights(user: User, aggregate: EventAggregate) -> bool:
@@ -274,7 +274,7 @@ def _apply_change(
             if (email := change.emails.get(former.current_email, former.current_email))
         ),
         withdrawn_names=tuple(_replace_keys(dict.fromkeys(event.withdrawn_names), change.names)),
-        decline_records=tuple(filter(None, map(update, event.decline_records))),
+        absent_records=tuple(filter(None, map(update, event.absent_records))),
     )
     return replace(aggregate, event=new_event, participants=participants), change
 

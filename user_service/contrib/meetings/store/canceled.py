@@ -70,6 +70,6 @@ def erase_canceled_meeting(event_id: str) -> None:
 
 def _get_anonymous_title(aggregate: EventAggregate) -> str:
     """Return the title, unless it names a participant, as a default title does. Deleting a user does not edit it."""
-    participants = [*aggregate.participants.values(), *aggregate.event.decline_records]
+    participants = [*aggregate.participants.values(), *aggregate.event.absent_records]
     title = aggregate.event.title
     return "" if any(participant.name in title for participant in participants) else title

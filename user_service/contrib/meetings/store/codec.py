@@ -60,7 +60,7 @@ EVENT_KEYS = {
     "left": "withdrawn_names",
     "earlier": "past_schedules",
     "deleted": "deleted_attendee_count",
-    "declined": "decline_records",
+    "declined": "absent_records",
     "description": "description",
     "reply_to": "reply_to",
     "shown_in": "invitation_timezone",
@@ -93,7 +93,7 @@ def encode_event(event: Event) -> bytes:
     data[_MOVE_MARKS_KEY] = unknown_fields.pop(_MOVE_MARKS_KEY, {}) | marks
     data[_SERIES_LINK_KEY] = unknown_fields.pop(_SERIES_LINK_KEY, None)  # in its stored position
     data[_MOVED_DATES_KEY] = tuple(map(tuple, event.moved_dates.values()))
-    data["declined"] = tuple(orjson.Fragment(participant.encode()) for participant in event.decline_records)
+    data["declined"] = tuple(orjson.Fragment(participant.encode()) for participant in event.absent_records)
     data[_LOCAL_TIMES_KEY] = _encode_local_times(event)
     non_empty = {key: value for key, value in data.items() if value not in (None, (), {})}
     return orjson.dumps(unknown_fields | non_empty)
@@ -122,8 +122,8 @@ def decode_event(event_id: str, raw: bytes) -> Event:
         PastSchedule(changed_at, tuple(user_ids), tuple((start, end) for start, end in slots))
         for changed_at, user_ids, slots in values.get("past_schedules", ())
     )
-    values["decline_records"] = tuple(
-        Participant.decode(orjson.dumps(stored)) for stored in values.get("decline_records", ())
+    values["absent_records"] = tuple(
+        Participant.decode(orjson.dumps(stored)) for stored in values.get("absent_records", ())
     )
     values["former_emails"] = tuple(map(FormerEmail._make, values.get("former_emails", ())))
     marks = data.pop(_MOVE_MARKS_KEY, {})

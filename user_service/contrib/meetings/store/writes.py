@@ -253,14 +253,14 @@ def _build_references(old: EventAggregate, new: EventAggregate, rescheduled_emai
 
 def _get_users(aggregate: EventAggregate) -> set[tuple[str, locks.UserReference]]:
     """Return the users with their names as participants, because one user can respond under several names."""
-    participants = (*aggregate.participants.values(), *aggregate.event.decline_records)
+    participants = (*aggregate.participants.values(), *aggregate.event.absent_records)
     return {(other.name, (owner.email, owner.id)) for other in participants if (owner := other.owner) and owner.email}
 
 
 def _get_addresses(aggregate: EventAggregate) -> set[str]:
     """Return the emails that an event stores without a user id."""
     event = aggregate.event
-    declined = (participant.notification_email for participant in event.decline_records)
+    declined = (participant.notification_email for participant in event.absent_records)
     return {*aggregate.recipients, *declined, *event.response_thresholds, event.reply_to or ""}
 
 

@@ -81,7 +81,7 @@ def get_accounts(aggregate: EventAggregate | None, addresses: Collection[str]) -
     """
     emails = {address: address for address in addresses}
     by_digest = {hash_key(address): address for address in addresses}
-    participants = [*aggregate.declined_participants.values(), *aggregate.participants.values()] if aggregate else []
+    participants = [*aggregate.absent_participants.values(), *aggregate.participants.values()] if aggregate else []
     for participant in participants:
         address = participant.notification_email or by_digest.get(participant.unsubscribed_digest, "")
         if address in emails:

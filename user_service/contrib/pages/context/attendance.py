@@ -41,7 +41,7 @@ def build_attendance_context(
     `accepted_date` is the ISO date of a series that the recipient has just accepted again. Its row stays visible.
     """
     event = aggregate.event
-    declined = list(aggregate.declined_participants.values())
+    declined = list(aggregate.absent_participants.values())
     credentials = Credentials(notification_email=email)
     participants = list(filter(credentials.is_participant, [*aggregate.participants.values(), *declined]))
     response_timezone = participants[0].answer.timezone if participants else event.timezone

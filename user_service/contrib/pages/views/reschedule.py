@@ -211,7 +211,7 @@ def _render(
         new_summary = build_summary(preview.outcome.aggregate, tz.key)
         still_absent = [
             participant
-            for name, participant in aggregate.declined_participants.items()
+            for name, participant in aggregate.absent_participants.items()
             if name not in preview.outcome.aggregate.participants
         ]
         still_declined = [other.name for other in still_absent if aggregate.has_declined(other)]

@@ -207,7 +207,7 @@ def _format_forced_warning(forced: EventAggregate) -> str:
 
 def _render_declined_warning(aggregate: EventAggregate, *, is_reopening: bool) -> str:
     names_by_return: dict[bool, list[str]] = {}
-    for declined in aggregate.declined_participants.values():
+    for declined in aggregate.absent_participants.values():
         names_by_return.setdefault(is_reopening and returns_when_reopened(declined), []).append(declined.name)
     if not names_by_return:
         return ""

@@ -115,7 +115,7 @@ class ChangeMachine(RuleBasedStateMachine):
             return
         dropped = [self.model.slot(period) for period in self.model.periods if period not in expected.periods]
         assert change_rules.compute_dropped_meetings(self.aggregate.event, event) == sorted(dropped)
-        declined = self.aggregate.declined_participants.values() if self.model.kind == "page" else ()
+        declined = self.aggregate.absent_participants.values() if self.model.kind == "page" else ()
         self.change(expected, change_rules.reschedule(self.aggregate, event, self.now, declined), if_busy)
 
     def carry_exceptions(self, event):
@@ -222,7 +222,7 @@ class ChangeMachine(RuleBasedStateMachine):
     @rule(name=attendees)
     def decline_or_undo(self, name):
         if name in self.model.left:
-            new = change_rules.undo_decline(self.aggregate, self.aggregate.declined_participants[name.lower()])
+            new = change_rules.undo_decline(self.aggregate, self.aggregate.absent_participants[name.lower()])
             self.change(replace(self.model, left=self.model.left - {name}), new, IfBusy.DECLINE)
         elif name in self.model.invited:
             new = change_rules.decline(self.aggregate, self.aggregate.get_participant(name), self.now)
@@ -250,7 +250,7 @@ class ChangeMachine(RuleBasedStateMachine):
         assert aggregate.event.meetings_by_date == {model.date(period): model.slot(period) for period in model.periods}
         assert aggregate.event.regular.meetings == [model.slot(period) for period in model.regular]
         assert len({moved.first_day for moved in aggregate.event.moved_dates.values()}) == len(model.moved)
-        assert {other.name for other in aggregate.declined_participants.values()} == model.left
+        assert {other.name for other in aggregate.absent_participants.values()} == model.left
         for name in NAMES:
             participant = aggregate.get_participant(name)
             slots = change_rules.get_attended_meetings(aggregate, participant, self.now) if participant else []
@@ -274,7 +274,7 @@ def test_reopening_a_poll_ends_all_declines():
 
     reopened = change_rules.reschedule(aggregate, replace(aggregate.event, slot=None, series=None), START)
 
-    assert (reopened.get_participant("Ben").absences, reopened.declined_participants) == ((), {})
+    assert (reopened.get_participant("Ben").absences, reopened.absent_participants) == ((), {})
     assert reopened.event.withdrawn_names == ()
 
 
@@ -283,7 +283,7 @@ def test_declined_date_stays_declined_if_it_becomes_the_only_meeting():
 
     single = change_rules.reschedule(aggregate, replace(aggregate.event, series=None), START)
 
-    assert (list(single.participants), list(single.declined_participants)) == (["ann", "cleo"], ["ben"])
+    assert (list(single.participants), list(single.absent_participants)) == (["ann", "cleo"], ["ben"])
 
 
 def test_decline_follows_a_meeting_that_shifts_across_midnight():

@@ -108,7 +108,7 @@ def save(meeting: EventAggregate) -> None:
 def test_new_owner_of_an_email_does_not_take_the_place_of_a_deleted_attendee(is_same_user: bool) -> None:
     bob = build_attendee(BOB) if is_same_user else build_attendee(BOB, user_id="deleted")
     meeting = build_meeting(bob)
-    declined = build_meeting(build_attendee(ANN), decline_records=(bob,))
+    declined = build_meeting(build_attendee(ANN), absent_records=(bob,))
 
     assert Credentials(caller=build_caller(BOB)).is_participant(bob) == is_same_user
     assert bool(meeting.event_for_user(BOB, users.get(BOB).id)) == is_same_user
@@ -428,7 +428,7 @@ def test_subscription_is_only_for_the_participant_with_its_key() -> None:
 
 def test_guest_can_undo_their_own_decline() -> None:
     guest = Participant(name="Dan", key_digest=hash_key("own"), responded_at=CREATED_AT, answer=Marks(hours=POLL.hours))
-    save(build_meeting(origin=POLL, decline_records=(guest,)))
+    save(build_meeting(origin=POLL, absent_records=(guest,)))
 
     undo_decline(EVENT_ID, "Dan", Credentials(key="own"))
 
@@ -437,7 +437,7 @@ def test_guest_can_undo_their_own_decline() -> None:
 
 def test_deleted_user_is_never_available_and_cannot_return() -> None:
     deleted = build_attendee(BOB, key_digest=hash_key("own"), hours=POLL.hours)
-    poll = build_meeting(build_attendee(ANN), origin=POLL, decline_records=(deleted,))
+    poll = build_meeting(build_attendee(ANN), origin=POLL, absent_records=(deleted,))
     save(poll)
     users.delete(BOB)
 

@@ -87,7 +87,7 @@ def test_reserved_user_is_invited_in_her_time_zone_and_can_decline(poll, take_em
     assert invitation["To"] == DORA
     assert all("Tokyo" in text and "18:00" in text for text in (get_text(invitation), read_text(page)))
     open_browser().post(get_link(invitation), {"remove": "Dora"})
-    assert list(poll.stored.declined_participants) == ["dora"]
+    assert list(poll.stored.absent_participants) == ["dora"]
 
 
 def test_invitation_has_the_language_in_which_she_has_responded(api_request, ann, dora, take_emails):
@@ -186,7 +186,7 @@ def test_new_link_ends_the_subscription_of_a_guest_without_a_cancellation(poll, 
 
     open_browser().post(link, {"remove": "Ben"})
     assert "the links in earlier ones no longer work" in read_text(confirmation)
-    assert (poll.stored.declined_participants, take_emails()) == ({}, [])
+    assert (poll.stored.absent_participants, take_emails()) == ({}, [])
 
 
 def test_new_link_cancels_the_invitation_of_the_former_owner(poll, take_emails):
@@ -197,7 +197,7 @@ def test_new_link_cancels_the_invitation_of_the_former_owner(poll, take_emails):
 
     open_browser().post(link, {"remove": "Dora"})
     [cancellation] = take_emails()
-    assert (cancellation["Subject"], poll.stored.declined_participants) == ("No longer invited: Lunch", {})
+    assert (cancellation["Subject"], poll.stored.absent_participants) == ("No longer invited: Lunch", {})
 
 
 @pytest.mark.parametrize("poll", [{"week": DORA}], indirect=True)

@@ -81,7 +81,7 @@ def test_guest_whom_the_organizer_adds_again_has_not_declined(poll):
 
     poll.respond("BEN", poll.key)
 
-    assert poll.stored.declined_participants == {}
+    assert poll.stored.absent_participants == {}
 
 
 def test_organizer_of_a_booking_gets_neither_the_undo_nor_the_button_of_an_attendee(api_request, ann, bob):

@@ -97,7 +97,7 @@ def test_guest_declines_under_the_login_of_the_organizer(poll, ann, tab):
     page = press(browser, browser.post(f"{poll.path}/people", {"remove": "Ben"} | tab), "Decline")
 
     assert "You declined this meeting." in read_text(page)
-    assert list(poll.stored.declined_participants) == ["ben"]
+    assert list(poll.stored.absent_participants) == ["ben"]
 
 
 @pytest.mark.parametrize("poll", ["a series"], indirect=True)
@@ -135,7 +135,7 @@ def test_removal_by_the_organizer_is_no_decline(poll, ann, tab, query, name):
     browser.post(url, read_form(confirmation))
 
     assert f"Remove {name}?" in read_text(confirmation)
-    assert (poll.stored.get_participant(name), poll.stored.declined_participants) == (None, {})
+    assert (poll.stored.get_participant(name), poll.stored.absent_participants) == (None, {})
 
 
 @with_and_without_scripts

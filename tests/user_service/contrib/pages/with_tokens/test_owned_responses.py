@@ -60,9 +60,9 @@ def test_login_declines_and_returns(poll, phone):
 
     page = press(phone, press(phone, phone.get(poll.path), "Decline"), "Decline")
 
-    assert list(poll.stored.declined_participants) == ["dora"]
+    assert list(poll.stored.absent_participants) == ["dora"]
     assert "Dora (you)" in read_text(press(phone, page, "I can come after all"))
-    assert poll.stored.declined_participants == {}
+    assert poll.stored.absent_participants == {}
 
 
 def test_token_keeps_a_response_that_a_program_has_added(api_request, poll, root, bob, can_save):

@@ -28,7 +28,7 @@ def test_response_is_deleted_after_the_meeting(api_request, ann, time_machine):
         press(browser, confirmation, "Remove my answer")
 
     assert list(poll.stored.participants) == ["cleo"]
-    assert poll.stored.event.decline_records == poll.stored.event.withdrawn_names == ()
+    assert poll.stored.event.absent_records == poll.stored.event.withdrawn_names == ()
 
 
 def test_leaving_a_booking_that_is_over_is_a_decline(api_request, ann, bob, create_token, time_machine):
@@ -38,4 +38,4 @@ def test_leaving_a_booking_that_is_over_is_a_decline(api_request, ann, bob, crea
 
     api_request("DELETE", f"/events/{event_id}/people/Bob", create_token(BOB))
 
-    assert list(store.get(event_id).declined_participants) == ["bob"]
+    assert list(store.get(event_id).absent_participants) == ["bob"]

@@ -40,7 +40,7 @@ def test_confirmation_names_who_will_not_hear_of_the_change(api_request, ann, fo
     assert consequence in text
     assert "Cleo" not in text
     assert press(browser, confirmation, button).redirect_chain
-    assert (list(poll.stored.participants), list(poll.stored.declined_participants)) == (["cleo"], declined)
+    assert (list(poll.stored.participants), list(poll.stored.absent_participants)) == (["cleo"], declined)
 
 
 @pytest.mark.parametrize("form", [CANCEL, RESCHEDULE])

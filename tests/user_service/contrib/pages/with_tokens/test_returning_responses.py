@@ -117,7 +117,7 @@ def test_nobody_else_removes_a_guest_who_has_declined(api_request, poll, bob):
 
     statuses = {api_request("DELETE", f"/events/{poll.id}/people/Ben", secret).status_code for secret in (BEN, bob)}
 
-    assert (statuses, list(poll.stored.declined_participants)) == ({404}, ["ben"])
+    assert (statuses, list(poll.stored.absent_participants)) == ({404}, ["ben"])
 
 
 def test_organizer_removes_an_attendee_who_has_declined_a_booking(api_request, ann, bob):

@@ -153,7 +153,7 @@ def test_personal_link_undoes_its_own_decline_whoever_is_logged_in(
     [action] = re.findall(r'action="([^"]+)">\s*<input[^>]+><button[^>]+name="rejoin" value="Dan"', page.text)
     browser.post(action, {"rejoin": "Dan", "as": page.context["tab_name"]})
 
-    assert list(store.get(poll).declined_participants) == (["bob"] if login == "declined" else [])
+    assert list(store.get(poll).absent_participants) == (["bob"] if login == "declined" else [])
 
 
 def test_organizer_is_not_taken_for_someone_who_has_declined_with_their_key(
@@ -164,7 +164,7 @@ def test_organizer_is_not_taken_for_someone_who_has_declined_with_their_key(
     answering.save_edited_response(poll, "Eve", ResponseInput(), Credentials(key), holder=holder)
     api_request("PUT", f"/events/{poll}/slot", ann, SLOT)
     declined = store.update(poll, lambda old: change_rules.withdraw(old, old.participants["eve"])).new
-    assert declined.event.has_organizer_key(declined.declined_participants["eve"])
+    assert declined.event.has_organizer_key(declined.absent_participants["eve"])
 
     for browser in (visit(token=ann), visit()):
         page = browser.post(f"/event/{poll}/key", {"key": key}, follow=True)
