@@ -22,7 +22,7 @@ MINUTE, WEEK = timedelta(minutes=1), timedelta(weeks=1)
 @pytest.fixture(scope="module")
 def search(users):
     clock = {
-        "PYTHONPATH": str(Path(__file__).parents[2] / "clocks"),
+        "PYTHONPATH": str(Path(__file__).parents[3] / "clocks"),
         "CLOCK_AHEAD_HOURS": str((NOW - datetime.now(UTC)) / timedelta(hours=1)),
         "WEB_CONCURRENCY": "1",
     }

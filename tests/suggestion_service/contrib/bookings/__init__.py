@@ -1,0 +1,1 @@
+"""Suggestions for a booking that is to be rescheduled."""
