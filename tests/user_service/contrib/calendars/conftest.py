@@ -8,7 +8,8 @@ import pytest
 from cryptography.fernet import Fernet
 from django.test import override_settings
 
-from tests.support.calendars.oauth_calendars import CLIENT
+from tests.support.calendars.calendar_api import HOUR, NINE
+from tests.support.calendars.oauth_calendars import CLIENT, Google, Microsoft, OAuthCalendars
 
 
 @pytest.fixture
@@ -26,3 +27,25 @@ def oauth_settings(settings: Any, ann: dict[str, Any]) -> None:
     for name in ("GOOGLE", "MICROSOFT"):
         setattr(settings, f"{name}_CLIENT_ID", CLIENT["client_id"])
         setattr(settings, f"{name}_CLIENT_SECRET", CLIENT["client_secret"])
+
+
+@pytest.fixture
+def google(settings: Any) -> Iterator[Google]:
+    with Google() as started:
+        settings.GOOGLE_URL = started.url
+        started.busy["primary"] = [(NINE, NINE + HOUR)]
+        yield started
+
+
+@pytest.fixture
+def microsoft(settings: Any) -> Iterator[Microsoft]:
+    with Microsoft() as started:
+        settings.MICROSOFT_URL = started.url
+        started.add(NINE, NINE + HOUR)
+        yield started
+
+
+@pytest.fixture(params=["google", "microsoft"])
+def provider(request: pytest.FixtureRequest) -> OAuthCalendars:
+    result: OAuthCalendars = request.getfixturevalue(request.param)
+    return result

@@ -1,8 +1,7 @@
-"""Google Calendar and Microsoft 365: consent, sync and errors."""
+"""Google Calendar and Microsoft 365: consent, and the selection of calendars."""
 
 import re
 from dataclasses import replace
-from datetime import UTC, datetime, timedelta
 from typing import Any
 
 import django_redis
@@ -13,9 +12,7 @@ from rest_framework.test import APIClient
 
 from tests.support.api.contract import omit_read_only_fields
 from tests.support.api.problems import assert_problem, get_field_errors
-from tests.support.api.stub_server import close_connection, respond_with
 from tests.support.calendars.calendar_api import (
-    BUSY,
     CALENDARS,
     HOUR,
     NINE,
@@ -30,16 +27,13 @@ from tests.support.calendars.calendar_api import (
     sync_again,
     sync_due,
 )
-from tests.support.calendars.oauth_calendars import ACCOUNT, Google, Microsoft, OAuthCalendars, respond_with_error
-from tests.support.system.commands import call
+from tests.support.calendars.oauth_calendars import ACCOUNT, Google, Microsoft, OAuthCalendars
 from user_service.contrib.calendars import store
 from user_service.contrib.calendars.checks import check_settings
 from user_service.contrib.calendars.connect.providers import get_oauth_app
 from user_service.contrib.calendars.connect.selection import list_choices
 from user_service.contrib.calendars.crypto import decrypt_credentials
-from user_service.contrib.calendars.sandbox.recurrence import MAX_BUSY_TIMES
 from user_service.contrib.calendars.store import get_user_calendars
-from user_service.store import users
 
 pytestmark = pytest.mark.usefixtures("oauth_settings")
 
@@ -198,100 +192,6 @@ def test_lost_key_needs_a_new_calendar_before_a_new_consent(
     assert connect(client, provider)["state"] == "ok"
 
 
-def test_new_refresh_token_of_microsoft_is_stored_with_the_busy_time(client: APIClient, microsoft: Microsoft) -> None:
-    connect(client, microsoft)
-
-    for _ in range(2):
-        newest = list(microsoft.grants)[-1]
-        microsoft.grants = {newest: microsoft.grants[newest]}
-        assert sync_again(client)["state"] == "ok"
-
-
-def test_new_refresh_token_is_stored_despite_too_many_busy_times(client: APIClient, microsoft: Microsoft) -> None:
-    microsoft.others["team"] = []
-    connect(client, microsoft, calendars=["primary", "team"])
-    microsoft.events.clear()
-    for index in range(MAX_BUSY_TIMES + 1):
-        start = NINE + timedelta(minutes=2 * index)
-        microsoft.add(start, start + timedelta(minutes=1), calendar="team" if index % 2 else "")
-    microsoft.expire_access_tokens()
-    assert "separate busy times" in sync_again(client)["reason"]
-
-    microsoft.events.clear()
-    newest = list(microsoft.grants)[-1]
-    microsoft.grants = {newest: microsoft.grants[newest]}
-
-    assert sync_again(client)["state"] == "ok"
-
-
-@pytest.mark.parametrize(
-    "reason", ["rateLimitExceeded", "userRateLimitExceeded", "quotaExceeded", "dailyLimitExceeded"]
-)
-def test_exceeded_quota_of_google_is_retried(client: APIClient, google: Google, reason: str) -> None:
-    google.fail("403 Forbidden", reason)
-
-    work = connect(client, google)
-
-    assert (work["state"], work["reason"]) == ("failing", "Google Calendar gets too many requests from W2Meet.")
-
-
-def test_retry_after_is_respected(client: APIClient, provider: Any) -> None:
-    provider.fail("429 Too Many Requests", "TooManyRequests", "Retry-After: 7200")
-
-    work = connect(client, provider)
-
-    assert work["state"] == "failing"
-    assert datetime.fromisoformat(work["next_read"]) > datetime.now(UTC) + timedelta(minutes=118)
-
-
-@pytest.mark.parametrize(
-    ("status", "code", "expected"),
-    [
-        ("500 Internal Server Error", "backendError", "failing"),
-        ("503 Service Unavailable", "serviceNotAvailable", "failing"),
-        ("403 Forbidden", "ErrorAccessDenied", "failing"),
-        ("404 Not Found", "MailboxNotEnabledForRESTAPI", "failing"),
-    ],
-)
-def test_errors_of_the_api(client: APIClient, provider: Any, status: str, code: str, expected: str) -> None:
-    provider.fail(status, code)
-
-    assert connect(client, provider)["state"] == expected
-
-
-@pytest.mark.parametrize(
-    "behavior",
-    [close_connection, respond_with(b"<html>", "200 OK", "text/html"), respond_with([]), respond_with({"value": 1})],
-)
-def test_invalid_responses_are_retried(client: APIClient, provider: OAuthCalendars, behavior: Any) -> None:
-    provider.api_behavior = behavior
-
-    assert connect(client, provider)["state"] == "failing"
-
-
-def test_group_at_google_is_as_busy_as_its_members(client: APIClient, google: Google) -> None:
-    google.groups["crew@group.example"] = ["bob@group.example", "cyd@group.example"]
-    google.busy["bob@group.example"] = [(NINE + 3 * HOUR, NINE + 4 * HOUR)]
-
-    work = connect(client, google, calendars=["primary", "crew@group.example"])
-
-    assert busy(client) == [interval(0, 1), interval(3, 4)]
-    [missing] = work["missing"]  # Google does not share Cyd's calendar
-    assert missing["name"] == "crew@group.example"
-    google.busy["cyd@group.example"] = [(NINE + 5 * HOUR, NINE + 6 * HOUR)]
-    assert sync_again(client)["missing"] == []
-    assert busy(client) == [interval(0, 1), interval(3, 4), interval(5, 6)]
-
-
-def test_busy_time_of_several_google_calendars_and_of_400_days(client: APIClient, google: Google) -> None:
-    far = NINE + timedelta(days=390)
-    google.busy["team@group.example"] = [(NINE + HOUR, NINE + 2 * HOUR), (far, far + HOUR)]
-
-    connect(client, google, calendars=["primary", "team@group.example"])
-
-    assert busy(client) == [interval(0, 2), interval(390 * 24, 390 * 24 + 1)]
-
-
 def test_connected_calendar_can_be_sent_back(client: APIClient, provider: OAuthCalendars) -> None:
     work = connect(client, provider)
 
@@ -332,80 +232,6 @@ def test_calendar_that_is_sent_back_with_a_change_stays_connected(client: APICli
     assert (changed["tentative"], changed["state"], changed["account"]) == ("free", "ok", work["account"])
 
 
-def test_newly_selected_google_calendar_is_synced_for_the_whole_window(client: APIClient, google: Google) -> None:
-    """Otherwise its later weeks would be missing until the daily full sync."""
-    far = NINE + timedelta(days=390)
-    google.busy["team@group.example"] = [(far, far + HOUR)]
-    connect(client, google)
-
-    client.put(WORK, {"kind": "google", "calendars": ["primary", "team@group.example"]}, format="json")
-    sync_due()
-
-    assert busy(client) == [interval(0, 1), interval(390 * 24, 390 * 24 + 1)]
-
-
-def test_show_as_decides_whether_microsoft_events_are_busy(client: APIClient, microsoft: Microsoft) -> None:
-    for number, show_as in enumerate(["free", "tentative", "oof", "workingElsewhere", "unknown"], 2):
-        microsoft.add(NINE + number * HOUR, NINE + (number + 0.5) * HOUR, show_as)
-    microsoft.add(NINE + 9 * HOUR, NINE + 10 * HOUR, isCancelled=True)
-
-    connect(client, microsoft)
-    assert busy(client) == [interval(0, 1), interval(3, 3.5), interval(4, 4.5), interval(6, 6.5)]
-
-    connect(client, microsoft, tentative="free")
-    assert busy(client) == [interval(0, 1), interval(4, 4.5), interval(6, 6.5)]
-
-    connect(client, microsoft, tentative="free", transparent="busy")
-    assert busy(client) == [interval(0, 1), interval(2, 2.5), interval(4, 4.5), interval(6, 6.5)]
-
-
-def test_meeting_that_was_declined_in_outlook_is_never_busy(client: APIClient, microsoft: Microsoft) -> None:
-    microsoft.events.clear()
-    microsoft.add(NINE, NINE + HOUR, "free", responseStatus={"response": "declined"})
-    microsoft.add(NINE + 2 * HOUR, NINE + 3 * HOUR, "free", responseStatus={"response": "none"})
-
-    connect(client, microsoft, transparent="busy")
-
-    assert busy(client) == [interval(2, 3)]
-
-
-def test_all_day_events_of_microsoft_use_the_time_zone_of_the_user(client: APIClient, microsoft: Microsoft) -> None:
-    """Ann lives in Berlin."""
-    microsoft.events.clear()
-    midnight = datetime(NINE.year + 1, 1, 7, tzinfo=UTC)
-    microsoft.add(midnight, midnight + timedelta(days=1), isAllDay=True)
-
-    connect(client, microsoft)
-
-    year = NINE.year + 1
-    assert busy(client) == [{"start": f"{year}-01-06T23:00:00Z", "end": f"{year}-01-07T23:00:00Z"}]
-
-
-def test_two_thousand_events_of_400_days_are_synced_in_pages(client: APIClient, microsoft: Microsoft) -> None:
-    microsoft.events.clear()
-    for number in range(2000):
-        start = NINE + number * timedelta(hours=4.7)
-        microsoft.add(start, start + HOUR)
-
-    assert connect(client, microsoft)["busy_count"] == 2000
-    assert (
-        len([path for path in microsoft.paths if path.lower() == microsoft.api_path.lower()]) == 3
-    )  # one for later dates
-
-
-def test_microsoft_times_use_their_own_time_zone(client: APIClient, microsoft: Microsoft) -> None:
-    connect(client, microsoft)
-    expected = busy(client)
-    for event in microsoft.events:
-        for name in ("start", "end"):
-            at = datetime.fromisoformat(event[name]["dateTime"]) + timedelta(hours=9)
-            event[name] = {"dateTime": f"{at:%Y-%m-%dT%H:%M:%S}.0000000", "timeZone": "Tokyo Standard Time"}
-
-    sync_again(client)
-
-    assert busy(client) == expected
-
-
 def test_calendars_of_microsoft_are_listed_in_pages(client: APIClient, microsoft: Microsoft) -> None:
     microsoft.max_page_size = 2
     microsoft.others = {name: [] for name in ("choir", "football", "school")}
@@ -414,120 +240,6 @@ def test_calendars_of_microsoft_are_listed_in_pages(client: APIClient, microsoft
     listed = [item.name for item in list_choices("ann@example.org", "work")]
 
     assert listed == ["Calendar", "Choir", "Football", "School"]
-
-
-def test_retry_after_of_the_token_endpoint_is_respected(client: APIClient, provider: Any) -> None:
-    connect(client, provider)
-    provider.expire_access_tokens()
-    provider.token_behavior = respond_with_error("400 Bad Request", "temporarily_unavailable", "Retry-After: 7200")
-
-    work = sync_again(client)
-
-    assert datetime.fromisoformat(work["next_read"]) > datetime.now(UTC) + timedelta(minutes=118)
-
-
-@pytest.mark.quick
-def test_next_page_on_another_host_gets_no_token(client: APIClient, microsoft: Microsoft) -> None:
-    with Microsoft() as other:
-        microsoft.api_behavior = respond_with({"value": [], "@odata.nextLink": f"{other.url}{other.api_path}"})
-
-        assert connect(client, microsoft)["state"] == "failing"
-        assert not other.received
-
-
-def test_deleting_a_calendar_revokes_the_access_at_google(client: APIClient, google: Google) -> None:
-    connect(client, google)
-
-    assert client.delete(WORK).status_code == 204
-    assert not google.grants
-    assert client.get(BUSY).json() == {"busy": [], "calendars": []}
-
-
-def test_google_account_of_two_calendars_stays_connected_until_both_are_deleted(
-    client: APIClient, google: Google
-) -> None:
-    connect(client, google)
-    other = client.put(f"{CALENDARS}/other", {"kind": "google"}, format="json").json()
-    give_consent(other)
-    sync_due()
-
-    client.delete(f"{CALENDARS}/other")
-    assert sync_again(client)["state"] == "ok"
-    client.delete(WORK)
-    assert "/revoke" in google.paths
-
-
-def test_deleting_a_user_revokes_the_access_at_google(client: APIClient, google: Google) -> None:
-    connect(client, google)
-
-    assert client.delete("/users/ann@example.org").status_code == 204
-    assert not google.grants
-
-
-def test_user_can_be_deleted_while_google_is_down(client: APIClient, google: Google) -> None:
-    connect(client, google)
-    google.behave = close_connection
-
-    assert client.delete("/users/ann@example.org").status_code == 204
-
-
-def test_calendar_can_be_deleted_while_google_is_down(client: APIClient, google: Google) -> None:
-    connect(client, google)
-    google.behave = close_connection
-
-    assert client.delete(WORK).status_code == 204
-
-
-def get_warnings(caplog: pytest.LogCaptureFixture) -> list[str]:
-    return [record.getMessage() for record in caplog.records if record.levelname == "WARNING"]
-
-
-@pytest.mark.parametrize(
-    ("setting", "behavior", "reason"),
-    [
-        ("CALENDAR_KEYS", None, "CALENDAR_KEYS cannot decrypt its token"),
-        ("GOOGLE_CLIENT_SECRET", None, "GOOGLE_CLIENT_ID and GOOGLE_CLIENT_SECRET are not both set"),
-        (None, close_connection, "the request failed with ConnectionError"),
-        (None, respond_with_error("503 Service Unavailable", "backend_error"), "Google responded with 503"),
-        (None, respond_with_error("400 Bad Request", "invalid_request"), "Google responded with 400"),
-    ],
-)
-def test_each_token_that_cannot_be_revoked_is_a_warning(
-    client: APIClient, google: Google, settings: Any, caplog: pytest.LogCaptureFixture, *, setting, behavior, reason
-) -> None:
-    connect(client, google)
-    give_consent(client.put(f"{CALENDARS}/other", {"kind": "google"}, format="json").json())
-    user_id = users.get("ann@example.org").id
-    if setting:
-        setattr(settings, setting, "")
-    else:
-        google.behave = behavior
-
-    assert call("delete_user", "ann@example.org", "--yes").code == 0
-
-    account = f"the Google Calendar account of user:{user_id}"
-    assert get_warnings(caplog) == [f"Access to {account} was not revoked: {reason}. The user can revoke it there."] * 2
-
-
-def test_access_to_microsoft_is_left_with_a_warning(
-    client: APIClient, microsoft: Microsoft, caplog: pytest.LogCaptureFixture
-) -> None:
-    connect(client, microsoft)
-
-    assert client.delete(WORK).status_code == 204
-
-    [warning] = get_warnings(caplog)
-    assert "was not revoked: Microsoft has no endpoint for that." in warning
-
-
-def test_no_warning_if_no_access_is_left(client: APIClient, google: Google, caplog: pytest.LogCaptureFixture) -> None:
-    connect(client, google)
-    google.revoke_all_grants()
-    client.put(f"{CALENDARS}/never-connected", {"kind": "microsoft"}, format="json")
-
-    assert client.delete("/users/ann@example.org").status_code == 204
-
-    assert get_warnings(caplog) == []
 
 
 @pytest.mark.quick

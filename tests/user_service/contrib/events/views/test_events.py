@@ -162,49 +162,6 @@ def test_events_support_conditional_requests(api_request: Any, lunch: Any, respo
     assert api_request("PATCH", lunch.path, {"title": "Dinner"}, lunch.key, **{"If-Match": current}).status_code == 200
 
 
-def test_closed_event_accepts_responses_from_the_organizer_only(api_request: Any, create_event: Any) -> None:
-    event = create_event(closes_at="2030-01-07T18:00:00+01:00")
-    body = {"intervals": [TUESDAY_NOON]}
-
-    with time_machine.travel(datetime(2030, 1, 7, 17, tzinfo=UTC)):
-        assert api_request("GET", event.path).json()["state"] == "closed"
-        assert_problem(api_request("PUT", f"{event.path}/people/Ben", body), 409, code="event-closed")
-        assert api_request("PUT", f"{event.path}/people/Ben", body, event.key).status_code == 201
-
-
-@pytest.mark.parametrize(("now", "state"), [("2030-01-07T16:59:59Z", "open"), ("2030-01-07T17:00:00Z", "closed")])
-def test_event_closes_exactly_at_its_deadline(api_request: Any, create_event: Any, now: str, state: str) -> None:
-    event = create_event(closes_at="2030-01-07T18:00:00+01:00")
-
-    with time_machine.travel(datetime.fromisoformat(now), tick=False):
-        assert api_request("GET", event.path).json()["state"] == state
-
-
-def test_event_is_closed_while_it_is_scheduled(api_request: Any, lunch: Any) -> None:
-    slot = {"start": "2030-01-08T11:30:00Z", "end": "2030-01-08T12:30:00Z"}
-
-    scheduled = api_request("PUT", f"{lunch.path}/slot", slot, lunch.key).json()
-
-    assert scheduled["state"] == "agreed"
-    assert scheduled["slot"] == {"start": "2030-01-08T12:30:00+01:00", "end": "2030-01-08T13:30:00+01:00"}
-    assert_problem(api_request("PUT", f"{lunch.path}/people/Ben", {"intervals": []}), 409, code="event-closed")
-    assert api_request("DELETE", f"{lunch.path}/slot", key=lunch.key).json()["state"] == "open"
-    assert api_request("PUT", f"{lunch.path}/people/Ben", {"intervals": []}).status_code == 201
-
-
-@pytest.mark.parametrize(
-    ("slot", "expected"),
-    [
-        ({"start": "2030-01-08T12:00:00Z", "end": "2030-01-08T12:00:00Z"}, ("end", "invalid_interval")),
-        ({"start": "2030-01-08T12:00:00Z", "end": "2030-01-10T12:00:00Z"}, ("end", "invalid_interval")),
-        ({"start": "2020-01-08T12:00:00Z", "end": "2020-01-08T13:00:00Z"}, ("end", "past")),
-        ({"start": "2030-01-08", "end": "2030-01-08T13:00:00Z"}, ("start", "date")),
-    ],
-)
-def test_invalid_slot_is_rejected(api_request: Any, lunch: Any, slot: Any, expected: Any) -> None:
-    assert get_field_errors(api_request("PUT", f"{lunch.path}/slot", slot, lunch.key)) == [expected]
-
-
 def test_required_names_must_be_participants(api_request: Any, lunch: Any, respond: Any) -> None:
     respond(lunch, "Ben")
     respond(lunch, "Cleo")

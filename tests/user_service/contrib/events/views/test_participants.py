@@ -1,9 +1,11 @@
 """Responses of guests and users, and who can change them."""
 
 from concurrent.futures import ThreadPoolExecutor
+from datetime import UTC, datetime
 from typing import Any
 
 import pytest
+import time_machine
 
 from tests.support.api.problems import assert_problem, get_field_errors
 from tests.support.meetings.events import TUESDAY_NOON
@@ -141,3 +143,33 @@ def test_user_responds_with_their_availability(api_request: Any, lunch: Any, ann
     assert_problem(
         api_request("PUT", f"{lunch.path}/people/Bob", {"email": "bob@example.org"}), 404, code="unknown-user"
     )
+
+
+def test_closed_event_accepts_responses_from_the_organizer_only(api_request: Any, create_event: Any) -> None:
+    event = create_event(closes_at="2030-01-07T18:00:00+01:00")
+    body = {"intervals": [TUESDAY_NOON]}
+
+    with time_machine.travel(datetime(2030, 1, 7, 17, tzinfo=UTC)):
+        assert api_request("GET", event.path).json()["state"] == "closed"
+        assert_problem(api_request("PUT", f"{event.path}/people/Ben", body), 409, code="event-closed")
+        assert api_request("PUT", f"{event.path}/people/Ben", body, event.key).status_code == 201
+
+
+@pytest.mark.parametrize(("now", "state"), [("2030-01-07T16:59:59Z", "open"), ("2030-01-07T17:00:00Z", "closed")])
+def test_event_closes_exactly_at_its_deadline(api_request: Any, create_event: Any, now: str, state: str) -> None:
+    event = create_event(closes_at="2030-01-07T18:00:00+01:00")
+
+    with time_machine.travel(datetime.fromisoformat(now), tick=False):
+        assert api_request("GET", event.path).json()["state"] == state
+
+
+def test_event_is_closed_while_it_is_scheduled(api_request: Any, lunch: Any) -> None:
+    slot = {"start": "2030-01-08T11:30:00Z", "end": "2030-01-08T12:30:00Z"}
+
+    scheduled = api_request("PUT", f"{lunch.path}/slot", slot, lunch.key).json()
+
+    assert scheduled["state"] == "agreed"
+    assert scheduled["slot"] == {"start": "2030-01-08T12:30:00+01:00", "end": "2030-01-08T13:30:00+01:00"}
+    assert_problem(api_request("PUT", f"{lunch.path}/people/Ben", {"intervals": []}), 409, code="event-closed")
+    assert api_request("DELETE", f"{lunch.path}/slot", key=lunch.key).json()["state"] == "open"
+    assert api_request("PUT", f"{lunch.path}/people/Ben", {"intervals": []}).status_code == 201

@@ -10,7 +10,7 @@ import django_redis
 import pytest
 import time_machine
 
-from tests.support.api.problems import assert_problem
+from tests.support.api.problems import assert_problem, get_field_errors
 from tests.support.api.threads import call_concurrently
 from tests.support.meetings.events import ALWAYS, MONDAY, hour
 from tests.support.store.redis_data import unwritable
@@ -303,3 +303,16 @@ def test_user_who_joins_a_scheduled_event_may_already_have_its_invitation(
 
     result = api_request("POST", "/events/query", {"event": event.path.removeprefix("/events/"), **hour(10)}).json()
     assert result["busy"] == {"Ben": []}
+
+
+@pytest.mark.parametrize(
+    ("slot", "expected"),
+    [
+        ({"start": "2030-01-08T12:00:00Z", "end": "2030-01-08T12:00:00Z"}, ("end", "invalid_interval")),
+        ({"start": "2030-01-08T12:00:00Z", "end": "2030-01-10T12:00:00Z"}, ("end", "invalid_interval")),
+        ({"start": "2020-01-08T12:00:00Z", "end": "2020-01-08T13:00:00Z"}, ("end", "past")),
+        ({"start": "2030-01-08", "end": "2030-01-08T13:00:00Z"}, ("start", "date")),
+    ],
+)
+def test_invalid_slot_is_rejected(api_request: Any, lunch: Any, slot: Any, expected: Any) -> None:
+    assert get_field_errors(api_request("PUT", f"{lunch.path}/slot", slot, lunch.key)) == [expected]
