@@ -94,4 +94,4 @@ def test_organizers_page_offers_a_rename_in_place_of_her_grid(poll):
     assert (denied.status_code, poll.stored.get_participant("Dora")) == (403, before)
     save(browser, url, name="Dora M.")
 
-    assert poll.stored.get_participant("Dora M.").has_same_hours(before)
+    assert poll.stored.get_participant("Dora M.").answer.has_same_hours(before.answer)
