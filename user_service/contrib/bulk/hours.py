@@ -45,6 +45,21 @@ def add_hours(earlier: Hours, later: Hours) -> Hours:
 
 
 @lru_cache(maxsize=4096)
+def subtract_break(hours: Hours, text: str) -> Hours:
+    """Remove a range such as 12-13 from each shift. Raise ValueError with a message for the user."""
+    message = f"A break must be one range of times, such as 12:00-12:30, and not at night. This one is {text[:64]!r}."
+    try:
+        (pause,) = parse_hours(f"Mon {text}")
+    except ValueError:
+        raise ValueError(message) from None
+    if any(shift.next_day_end for shift in (pause, *hours)):
+        raise ValueError(message)
+    before = (shift._replace(end=min(shift.end, pause.start)) for shift in hours if not shift.is_off)
+    after = (shift._replace(start=max(shift.start, pause.end)) for shift in hours if not shift.is_off)
+    return (*(part for part in (*before, *after) if part.start < part.end), *(each for each in hours if each.is_off))
+
+
+@lru_cache(maxsize=4096)
 def to_bitmask(hours: Hours) -> int | None:
     """Return the week, or None if the hours are only some days off."""
     intervals = [week.DayInterval(day, start, end) for day, start, end, is_off, _ in hours if not is_off]

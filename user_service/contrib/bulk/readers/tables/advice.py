@@ -9,7 +9,7 @@ from user_service.contrib.bulk.readers.tables.columns import Column, Name, find_
 from user_service.contrib.bulk.readers.tables.hour_values import TICKS, has_range, is_clock_time
 from user_service.contrib.bulk.readers.tables.timezones import parse_timezone
 from user_service.contrib.bulk.readers.tables.week_columns import WeekFinder
-from user_service.contrib.bulk.readers.tables.week_layouts import WeekLayout
+from user_service.contrib.bulk.readers.tables.week_layouts import WeekLayout, is_range
 from user_service.contrib.bulk.readers.values import can_parse
 
 NO_COLUMN = "none"
@@ -59,6 +59,8 @@ def format_no_hours(others: list[Column], finder: WeekFinder, options: list[str]
     with_times += [each for each in finder.day_columns if has_range(each.header.text)]
     if with_times and not finder.layouts:
         lines.append(f"The times in {_format_headers(with_times)} are left out. {LAYOUT}")
+    elif others and not finder.layouts:
+        lines.append("If a column has free time, name it with --availability-column.")
     return "\n".join(lines + options)
 
 
@@ -102,6 +104,16 @@ def format_replacements(
     lines += [_SHIFT] if week and not (week.shift or week.is_one_cell) and TICKS & set(map(str.lower, cells)) else []
     examples = "; ".join(f"{kind}: {_MEANINGS[kind]}" for kind in sorted(set(kinds.values())))
     return [f"Say what these cells mean ({examples}):", *lines] if lines else []
+
+
+def format_breaks(columns: list[Column], breaks: list[Column]) -> list[str]:
+    """Return the option for each column that seems to have breaks, and for its cells that cannot be read."""
+    lines = []
+    for column in breaks:
+        lines.append(f"If these times are breaks, add:\n{_format_option(columns, 'break', [column])}")
+        unclear = [cell for cell in dict.fromkeys(column.values) if has_range(cell) and not is_range(cell)]
+        lines += [f"  --replace {shlex.quote(cell)} HOURS" for cell in unclear[:_MAX_CANDIDATES] if cell.isprintable()]
+    return lines
 
 
 def has_open_shifts(week: WeekLayout, own: list[Column]) -> bool:

@@ -12,13 +12,13 @@ from rest_framework.exceptions import ParseError, ValidationError
 
 from common.api.emails import is_valid_email, parse_email
 from user_service.contrib.bulk.exceptions import FileFormatError
-from user_service.contrib.bulk.hours import WEEK_EXAMPLE, parse_hours
+from user_service.contrib.bulk.hours import WEEK_EXAMPLE, parse_hours, subtract_break
 from user_service.contrib.bulk.models import ColumnChoices, ColumnSelection, Hours, ImportRow
 from user_service.contrib.bulk.readers.rows import build_error_row, skip_if_without_email, validate_row
 from user_service.contrib.bulk.readers.tables.advice import CLOCK, FILL_DOWN, NO_COLUMN
 from user_service.contrib.bulk.readers.tables.columns import Column
 from user_service.contrib.bulk.readers.tables.headers import Role, is_secondary
-from user_service.contrib.bulk.readers.tables.hour_values import find_stray_hours, has_range
+from user_service.contrib.bulk.readers.tables.hour_values import find_stray_hours, has_range, is_day_off
 from user_service.contrib.bulk.readers.tables.layout import Layout, select_layout
 from user_service.contrib.bulk.readers.tables.table import CSVRow, Table, iter_tables
 from user_service.contrib.bulk.readers.tables.timezones import parse_timezone
@@ -78,7 +78,7 @@ def _read_table(table: Table, layout: Layout) -> Iterator[ImportRow]:
     own = [column.index for column in layout.person.emails + layout.person.name.columns]
     above: list[str] = []
     with_hours: set[str] = set()
-    replaceable = layout.used.get("availability", []) + layout.used.get("timezone", [])
+    replaceable = [column for kind in ("availability", "break", "timezone") for column in layout.used.get(kind, [])]
     for csv_row in chain(table.first_rows, table.further_rows):
         cells = csv_row.cells + [""] * (len(layout.columns) - len(csv_row.cells))
         for column in replaceable if layout.choices.replacements else ():
@@ -139,7 +139,11 @@ def _validate_cells(layout: Layout, header: CSVRow, row: CSVRow) -> None:
     if has_cells_without_header:
         remedy = f"Add one, move {row.cells[-1]!r} into its column, or put quotes around a cell with the separator."
         raise ParseError(f"Column {len(row.cells)} has no header. {remedy}")
-    if layout.week and layout.week.is_one_cell and (surplus > 0 or not layout.choices.availability):
+    if (
+        layout.week
+        and layout.week.is_one_cell
+        and (surplus > 0 or not (layout.choices.availability or layout.choices.breaks))
+    ):
         week_cell, *next_cells = row.cells[layout.week.columns[0].index :] or [""]
         if week_cell and (cell := find_stray_hours(next_cells, surplus)):
             remedy = "If it belongs to the week, write the whole week in one cell, with quotes around it."
@@ -166,6 +170,11 @@ def _parse_row(layout: Layout, header: CSVRow, row: CSVRow, cells: list[str], em
         except ValueError as exc:
             raise ValidationError({"timezone": [str(exc)]}) from None
     hours, warnings = _parse_hours(layout.week, cells, layout.choices) if layout.week else ((), [])
+    if (pause := data.pop("break", "")) and hours and not is_day_off(pause):
+        try:
+            hours = subtract_break(hours, pause)
+        except ValueError as exc:
+            raise ValidationError({"intervals": [str(exc)]}) from None
     return ImportRow(row.line, data, other_emails=emails[1:], warnings=warnings, hours=hours)
 
 

@@ -54,7 +54,7 @@ def select_layout(table: Table, choices: ColumnChoices) -> Layout:
     if not choices.email and week_columns.lists_absences(columns, emails, f"{choices.sheet} {table.header.title}"):
         raise FileFormatError(advice.ABSENCES)
     if not emails and any(row.has_email and parse_header(row.cells[0]).kind == "email" for row in rows):
-        raise FileFormatError(f"This table has a column for each person. {advice.LAYOUT}")
+        raise FileFormatError("This table has a column for each person. Transpose it to a row for each person.")
     try:
         person = _select_person(columns, emails, names, choices)
     except FileFormatError as exc:
@@ -69,6 +69,7 @@ def _build_layout(columns: list[Column], person: Person, title: str, choices: Co
     """Raise FileFormatError if hours would be stored in doubt. It names all options, so that one more run is enough."""
     plain = [column for column in reversed(columns) if column.header.role == Role.PLAIN]  # not about someone else
     fields = {column.header.kind: column for column in plain if column.header.kind not in _KINDS_WITH_OWN_RULES}
+    fields |= {"break": _get_column(columns, choices.breaks)} if choices.breaks else {}
     own = [*person.emails, *person.name.columns]
     others = [column for column in columns if column not in (*own, *fields.values())]
     # In a Google Groups export, the time zone belongs to the join time, not to the member.
@@ -91,7 +92,8 @@ def _build_layout(columns: list[Column], person: Person, title: str, choices: Co
     offered_week, offered_zone = week or next(iter(finder.layouts), None), timezone or next(iter(zones), None)
     has_zones = choices.default_timezone or (timezone and all(timezone.cells))
     ask_timezone = [advice.TIMEZONE] if offered_week and not has_zones else []
-    remedies = advice.format_replacements(offered_week, offered_zone, own, choices) + ask_timezone
+    remedies = advice.format_replacements(offered_week, offered_zone, own, choices)
+    remedies += advice.format_breaks(columns, finder.find_breaks(offered_week) if offered_week else []) + ask_timezone
     if not week:
         # A column that is empty in the sample may have hours further down.
         if not options and (empty := [each for each in others if week_columns.is_free_time(each) and not each.values]):

@@ -73,6 +73,10 @@ class WeekFinder:
                 return column
         return None
 
+    def find_breaks(self, layout: WeekLayout) -> list[Column]:
+        others = [column for column in self._columns if column not in layout.columns and not self._days[column]]
+        return list(filter(layout.contains, others))
+
     def _find_grids(self, times: list[Column]) -> list[WeekLayout]:
         """Return the layouts with weekdays in their headers. Only a listed one may lack a day that another has."""
         days = [column for column in self._columns if self._days[column]]
@@ -115,6 +119,8 @@ class WeekFinder:
                 unpaired += group
         if unpaired and self._build(unpaired).has_any_hours:
             groups.append(unpaired)
+        breaks = [[column] for group in groups for column in self.find_breaks(self._build(days + group))]
+        groups = [group for group in groups if group not in breaks]
         union = [column for column in columns if any(column in group for group in groups)]
         are_valid = [any(map(self._build(days + each).is_valid, each[0].sample)) for each in [union, *groups] if each]
         if len(groups) > 1 and (are_valid[0] or not all(are_valid[1:])):

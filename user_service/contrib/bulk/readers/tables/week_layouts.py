@@ -6,10 +6,10 @@ from dataclasses import dataclass, field
 from functools import cached_property, lru_cache
 from itertools import chain
 
-from user_service.contrib.bulk.hours import parse_hours
+from user_service.contrib.bulk.hours import parse_hours, subtract_break
 from user_service.contrib.bulk.readers.tables import hour_values as values
 from user_service.contrib.bulk.readers.tables.columns import Column
-from user_service.contrib.bulk.readers.values import can_parse
+from user_service.contrib.bulk.readers.values import can_parse, is_usual
 
 # The columns with the times of a day: one with ranges, or a start and an end.
 Times = tuple[Column, ...]
@@ -57,6 +57,16 @@ class WeekLayout:
     def is_valid(self, cells: list[str]) -> bool:
         return can_parse(lambda row: parse_hours(self.build_text(row)), cells)
 
+    def contains(self, column: Column) -> bool:
+        """Return whether most ranges of another column split the hours of their row, as a break does."""
+
+        def is_split(cells: list[str]) -> bool:
+            hours = parse_hours(self.build_text(cells))
+            return len(subtract_break(hours, cells[column.index])) > len(hours)
+
+        rows = [cells for cells in column.sample if is_range(cells[column.index])]
+        return is_usual(can_parse(is_split, cells) for cells in rows)
+
     def find_unclear_cells(self, cells: list[str]) -> list[str]:
         """Return the cells of an invalid row that cannot be read on their own."""
         texts = [cells[column.index] for column in self.columns if column not in self.day_columns]
@@ -91,6 +101,11 @@ class WeekLayout:
                 entries.append(f"{days} {times}")
         is_all_off = entries and not self.day_columns and all(entry.endswith(" off") for entry in entries)
         return _WHOLE_WEEK_OFF if is_all_off else "; ".join(entries)
+
+
+def is_range(cell: str) -> bool:
+    """Return whether a cell is one readable range of times, without a day."""
+    return values.has_range(cell) and can_parse(parse_hours, f"Mon {cell}")
 
 
 @lru_cache(maxsize=4096)
