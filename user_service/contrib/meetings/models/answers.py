@@ -123,9 +123,12 @@ def pop_answer(data: dict[str, Any]) -> Answer:
     if email:
         leftovers = {key: data.pop(key) for key in _MARKS_ONLY_KEYS if key in data}
         return Week(owner=Owner(user_id, email), seen=LocalHours(hours, timezone), leftovers=leftovers)
+    owner = Owner(owner_id, owner_email) if owner_id else None
+    if data.keys().isdisjoint(_MARKS_ONLY_KEYS):  # most marks have none, and every read decodes them all
+        return Marks(owner=owner, hours=hours, timezone=timezone)
     offered_hours, offered_timezone = _pop_hours(data, "own_hours"), data.pop("own_hours_in", "")
     return Marks(
-        owner=Owner(owner_id, owner_email) if owner_id else None,
+        owner=owner,
         hours=hours,
         if_needed=_pop_hours(data, "if_needed"),
         timezone=timezone,
