@@ -187,3 +187,19 @@ def test_modules_that_the_contributors_guide_names_exist() -> None:
 
     assert len(named) > 20
     assert {name for name in named if not any(module.endswith(f"/{name}") for module in modules)} == set()
+
+
+def test_each_topic_of_the_architecture_has_its_source_and_its_test() -> None:
+    page = (MANUAL / "contributing/architecture.md").read_text()
+    tables = re.findall(
+        r"^\| topic \| source(?: in `(.+)`)? \| test in `(.+)` \|\n.+\n((?:\|.+\n)+)", page, re.MULTILINE
+    )
+
+    assert len(tables) == page.count("| topic |") > 0
+    for source_folder, test_folder, rows in tables:
+        for row in rows.splitlines():
+            _topic, sources, tests = row.split(" | ")
+            for folder, cell in ((source_folder, sources), (test_folder, tests)):
+                paths = [ROOT / folder / name for name in re.findall(r"`(.+?)`", cell)]
+                assert paths, row
+                assert [path for path in paths if not path.exists()] == [], row
