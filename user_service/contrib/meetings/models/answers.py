@@ -91,7 +91,7 @@ class Marks:
 
 Answer = Week | Marks
 
-_MARKS_ONLY_KEYS = ("if_needed", "asked", "asked_in", "own_hours", "own_hours_in", "declined_hours")
+_MARKS_ONLY_KEYS = ("if_needed", "asked", "asked_in", "owner", "own_hours", "own_hours_in", "declined_hours")
 
 
 def encode_answer(answer: Answer) -> dict[str, Any]:
@@ -119,11 +119,11 @@ def pop_answer(data: dict[str, Any]) -> Answer:
     """Take the answer's fields out of the stored JSON of a participant. Only a week has `email`."""
     hours, timezone = _pop_hours(data, "hours"), data.pop("timezone", DEFAULT_TIMEZONE)
     user_id, email = data.pop("user_id", ""), data.pop("email", "")
-    owner_id, owner_email = data.pop("owner", ""), data.pop("owner_email", "")
+    owner_email = data.pop("owner_email", "")  # never a leftover, which a user's deletion would miss
     if email:
         leftovers = {key: data.pop(key) for key in _MARKS_ONLY_KEYS if key in data}
         return Week(owner=Owner(user_id, email), seen=LocalHours(hours, timezone), leftovers=leftovers)
-    owner = Owner(owner_id, owner_email) if owner_id else None
+    owner = Owner(owner_id, owner_email) if (owner_id := data.pop("owner", "")) else None
     if data.keys().isdisjoint(_MARKS_ONLY_KEYS):  # most marks have none, and every read decodes them all
         return Marks(owner=owner, hours=hours, timezone=timezone)
     offered_hours, offered_timezone = _pop_hours(data, "own_hours"), data.pop("own_hours_in", "")

@@ -82,7 +82,7 @@ STORED_WEEK = (
 )
 STORED_WEEK_WITH_LEFTOVERS = STORED_WEEK.replace(
     b'"email"', b'"if_needed":{"monday":"000f00"},"asked":{"monday":"0ffff0"},"asked_in":"Asia/Tokyo","email"'
-)
+).replace(b'"former_name"', b'"owner":"u1","former_name"')
 STORED_MARKS = (
     b'{"name":"Ann","key":"digest","answered_at":"2029-12-20T09:45:00+00:00","timezone":"UTC",'
     b'"hours":{"monday":"00ff00"},"if_needed":{"monday":"000f00"},"asked":{"monday":"0ffff0"},"asked_in":"Asia/Tokyo",'
