@@ -51,7 +51,7 @@ def subtract_break(hours: Hours, text: str) -> Hours:
     try:
         (pause,) = parse_hours(f"Mon {text}")
     except ValueError:
-        raise ValueError(message) from None
+        raise ValueError(f"{message} Write it on the 24-hour clock, or pass --replace.") from None
     if any(shift.next_day_end for shift in (pause, *hours)):
         raise ValueError(message)
     before = (shift._replace(end=min(shift.end, pause.start)) for shift in hours if not shift.is_off)

@@ -19,6 +19,7 @@ _SHIFT = re.compile("days?|workingdays|(?:start|end|from|to|in|out)(?:time)?|tim
 _START = re.compile(r"\b(?:starts?|begin|from|in|first day|von|beginn|debut|desde|inicio)\b(?: times?)?(?: \d$)?")
 _END = re.compile(r"\b(?:ends?|finish|to|until|out|last day|bis|ende|fin|hasta)\b(?: times?)?(?: \d$)?")
 _DAYS_OFF = re.compile(r"\b(?:off|not?|non|rest|unavailable|closed)\b")
+_BREAK = re.compile("(?:lunch|(?:lunch |meal )?breaks?|(?:mittags)?pause|descanso)(?: ?time)?")
 _ABSENCE = re.compile(
     r"absen[ct]|(?<!last )\bleave\b(?! time)|vacation|holiday|time off|\bpto\b|\bsick|out of office|"
     r"abwesen|urlaub|\bcong[eé]s?\b|ausencia|vacaciones",
@@ -43,6 +44,7 @@ class WeekFinder:
         self._labels = {column: _END.sub("", _START.sub("", words)).strip() for column, words in self._words.items()}
         weeks = [column for column in self._columns if _holds_weeks(column) and not self._days[column]]
         times = [column for column in self._columns if not self._days[column] and column not in weeks]
+        times = [column for column in times if not _BREAK.fullmatch(column.words)]
         layouts = [*(WeekLayout({"": [(column,)]}) for column in weeks), *self._find_grids(times)]
         layouts += self._find_shifts(times)
         self.listed = list(filter(self._is_listed, layouts))
@@ -75,7 +77,8 @@ class WeekFinder:
 
     def find_breaks(self, layout: WeekLayout) -> list[Column]:
         others = [column for column in self._columns if column not in layout.columns and not self._days[column]]
-        return list(filter(layout.contains, others))
+        named = [each for each in others if _BREAK.fullmatch(each.words) and any(map(values.has_range, each.values))]
+        return [column for column in others if column in named or layout.contains(column)]
 
     def _find_grids(self, times: list[Column]) -> list[WeekLayout]:
         """Return the layouts with weekdays in their headers. Only a listed one may lack a day that another has."""
@@ -119,8 +122,6 @@ class WeekFinder:
                 unpaired += group
         if unpaired and self._build(unpaired).has_any_hours:
             groups.append(unpaired)
-        breaks = [[column] for group in groups for column in self.find_breaks(self._build(days + group))]
-        groups = [group for group in groups if group not in breaks]
         union = [column for column in columns if any(column in group for group in groups)]
         are_valid = [any(map(self._build(days + each).is_valid, each[0].sample)) for each in [union, *groups] if each]
         if len(groups) > 1 and (are_valid[0] or not all(are_valid[1:])):

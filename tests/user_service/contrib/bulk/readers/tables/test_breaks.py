@@ -60,3 +60,25 @@ def test_a_column_for_each_person_is_rejected_with_the_remedy(client):
     lines = "Name,Ida Holm,Bo Berg", "Email,ida@example.org,bo@example.org", "Monday,9-17,9-12"
 
     assert "Transpose it" in import_lines(*lines, code=1)
+
+
+def test_a_shift_within_opening_hours_can_be_chosen(client):
+    import_table("Day,Store hours,Shift / Mon,8-20,9-17", options=["--availability-column", "Shift"])
+
+    assert get_week(client) == "mon 09:00-17:00"
+
+
+def test_lunch_is_not_offered_as_the_shift_of_ticked_days(client):
+    message = import_table("Mon,Tue,Wed,Lunch / 9-17,x,x,12-13", code=1)
+
+    assert get_offered_options(message) == [*LUNCH, "--availability-column", "Mon"]
+
+
+def test_a_column_of_only_ambiguous_breaks_is_offered(client):
+    message = import_table("Day,Start,End,Lunch / Mon,9:00,17:00,1-2", code=1)
+
+    import_table(
+        "Day,Start,End,Lunch / Mon,9:00,17:00,1-2", options=[*get_offered_options(message), "--replace", "1-2", "12-13"]
+    )
+
+    assert get_week(client) == MONDAY
