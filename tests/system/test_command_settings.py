@@ -134,7 +134,7 @@ def test_commands_get_the_keys_the_oauth_client_and_the_public_url(tmp_path: Pat
 def run_command(data_dir: Path, default_port: int, *arguments: str, **env: str) -> subprocess.CompletedProcess[str]:
     """Run a command of user-service. `default_port` stands for 6379, on which the developer may have a Redis."""
     code = (
-        "from common import env; from compose.launcher import cli; parse = env.redis_url; "
+        "from common.config import env; from compose.launcher import cli; parse = env.redis_url; "
         f"env.redis_url = lambda name, _: parse(name, {default_port}); cli.main()"
     )
     command = [sys.executable, "-c", code, "user-service", *arguments]
