@@ -12,6 +12,7 @@ from user_service.serializers.forms import MAX_TEXT_LENGTH, format_week
 from user_service.timeparse import parse_partial_week
 
 WEEK_EXAMPLE = "Mon-Fri 9:00-17:00; Sat 10:00-12:00"
+_NIGHT_END = 6 * 60 // week.QUARTER_MINUTES
 _DAYS_OFF = tuple(Shift(day, 0, week.QUARTERS_PER_DAY, is_off=True) for day in range(len(week.DAYS)))
 
 
@@ -46,17 +47,26 @@ def add_hours(earlier: Hours, later: Hours) -> Hours:
 
 @lru_cache(maxsize=4096)
 def subtract_break(hours: Hours, text: str) -> Hours:
-    """Remove a range such as 12-13 from each shift. Raise ValueError with a message for the user."""
-    message = f"A break must be one range of times, such as 12:00-12:30, and not at night. This one is {text[:64]!r}."
+    """Remove ranges such as 12-13 from each shift. Raise ValueError with a message for the user."""
     try:
-        (pause,) = parse_hours(f"Mon {text}")
-    except ValueError:
-        raise ValueError(f"{message} Write it on the 24-hour clock, or pass --replace.") from None
-    if any(shift.next_day_end for shift in (pause, *hours)):
-        raise ValueError(message)
-    before = (shift._replace(end=min(shift.end, pause.start)) for shift in hours if not shift.is_off)
-    after = (shift._replace(start=max(shift.start, pause.end)) for shift in hours if not shift.is_off)
-    return (*(part for part in (*before, *after) if part.start < part.end), *(each for each in hours if each.is_off))
+        pauses = parse_hours(f"Mon {text}")
+    except ValueError as exc:
+        raise ValueError(f"The break {text[:64]!r} is unclear. {exc}") from None
+    if any(pause.day or pause.is_off for pause in pauses):
+        raise ValueError(f"The break {text[:64]!r} applies to all days of its row. Write only its times.")
+    shifts = [shift for shift in hours if not shift.is_off]
+    if not shifts:
+        return hours
+    if any(shift.next_day_end for shift in shifts):
+        raise ValueError("A night shift cannot have a break. Leave the break's cell empty.")
+    for pause in pauses:
+        # Beside a shift from 9 AM, 01:00 may well mean 1 PM.
+        if pause.next_day_end or (pause.end <= _NIGHT_END and all(pause.end <= shift.start for shift in shifts)):
+            raise ValueError(f"The break {text[:64]!r} is at night. Write one in the daytime, such as 13:00-13:30.")
+        before = (shift._replace(end=min(shift.end, pause.start)) for shift in shifts)
+        after = (shift._replace(start=max(shift.start, pause.end)) for shift in shifts)
+        shifts = [part for part in (*before, *after) if part.start < part.end]
+    return (*shifts, *(shift for shift in hours if shift.is_off))
 
 
 @lru_cache(maxsize=4096)

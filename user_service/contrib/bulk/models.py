@@ -109,7 +109,7 @@ class ColumnChoices:
     names: tuple[str, ...] = ()
     timezone: str = ""
     availability: tuple[str, ...] = ()
-    breaks: str = ""
+    breaks: tuple[str, ...] = ()
     fill_down: bool = False
     sheet: str = ""
     is_24_hour: bool = False

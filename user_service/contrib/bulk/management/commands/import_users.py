@@ -69,7 +69,7 @@ class Command(ServiceCommand):
         add_columns("--name-column", help="Likewise for the name. Repeat it for the parts of a name, in their order.")
         add_column("--timezone-column", help="Likewise for the time zone, or none.")
         add_columns("--availability-column", help="Likewise for free time, or none. Repeat it for days, start and end.")
-        add_column("--break-column", help="Likewise for a daily break, such as 12-13, which is not free time.")
+        add_columns("--break-column", help="Likewise for a daily break, such as 12-13. Repeat it for each break.")
         add_pairs = partial(parser.add_argument, action="append", default=[], nargs=2, metavar=("CELL", "MEANING"))
         add_pairs("--replace", help="Say what a whole cell of hours or of a time zone means. It can be repeated.")
         parser.add_argument("--fill-down", action="store_true", help="Give hours without a person to the one above.")
@@ -232,7 +232,7 @@ def _read(file: BufferedReader, options: dict[str, Any], progress: Progress) -> 
         names=tuple(filter(None, options["name_column"])),
         timezone=options["timezone_column"],
         availability=tuple(filter(None, options["availability_column"])),
-        breaks=options["break_column"],
+        breaks=tuple(filter(None, options["break_column"])),
         fill_down=options["fill_down"],
         sheet=options["sheet"],
         is_24_hour=options["24_hour"],

@@ -170,11 +170,12 @@ def _parse_row(layout: Layout, header: CSVRow, row: CSVRow, cells: list[str], em
         except ValueError as exc:
             raise ValidationError({"timezone": [str(exc)]}) from None
     hours, warnings = _parse_hours(layout.week, cells, layout.choices) if layout.week else ((), [])
-    if (pause := data.pop("break", "")) and hours and not is_day_off(pause):
-        try:
-            hours = subtract_break(hours, pause)
-        except ValueError as exc:
-            raise ValidationError({"intervals": [str(exc)]}) from None
+    try:
+        for column in layout.breaks:
+            if (pause := cells[column.index]) and hours and not is_day_off(pause):
+                hours = subtract_break(hours, pause)
+    except ValueError as exc:
+        raise ValidationError({"intervals": [str(exc)]}) from None
     return ImportRow(row.line, data, other_emails=emails[1:], warnings=warnings, hours=hours)
 
 

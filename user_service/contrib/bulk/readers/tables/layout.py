@@ -20,7 +20,7 @@ class Layout(NamedTuple):
     """All columns of a table, and those to import.
 
     Attributes:
-        fields: The columns beside the name, the email and the week, by kind.
+        fields: The columns beside the name, the email, the week and its breaks, by kind.
         has_responses: Whether the rows are the responses to a form.
         advice: The options that would import the hours or the time zones that are left out.
         repeat_error: The error, if any, that stops the import as soon as a person has a second row with hours.
@@ -30,6 +30,7 @@ class Layout(NamedTuple):
     person: Person
     fields: dict[str, Column]
     week: WeekLayout | None
+    breaks: list[Column]
     choices: ColumnChoices
     has_responses: bool
     advice: str = ""
@@ -39,6 +40,7 @@ class Layout(NamedTuple):
     def used(self) -> dict[str, list[Column]]:
         used = {"email": self.person.emails, "name": self.person.name.columns}
         used |= {kind: [column] for kind, column in self.fields.items()}
+        used |= {"break": self.breaks} if self.breaks else {}
         return used | ({"availability": self.week.columns} if self.week else {})
 
 
@@ -69,9 +71,9 @@ def _build_layout(columns: list[Column], person: Person, title: str, choices: Co
     """Raise FileFormatError if hours would be stored in doubt. It names all options, so that one more run is enough."""
     plain = [column for column in reversed(columns) if column.header.role == Role.PLAIN]  # not about someone else
     fields = {column.header.kind: column for column in plain if column.header.kind not in _KINDS_WITH_OWN_RULES}
-    fields |= {"break": _get_column(columns, choices.breaks)} if choices.breaks else {}
+    breaks = [_get_column(columns, choice) for choice in choices.breaks]
     own = [*person.emails, *person.name.columns]
-    others = [column for column in columns if column not in (*own, *fields.values())]
+    others = [column for column in columns if column not in (*own, *fields.values(), *breaks)]
     # In a Google Groups export, the time zone belongs to the join time, not to the member.
     candidates = [] if choices.timezone or find_by_header(columns, "Join hour") else others
     timezone, zones = find_timezone_columns(candidates, person.emails, choices)
@@ -80,14 +82,14 @@ def _build_layout(columns: list[Column], person: Person, title: str, choices: Co
     fields = ({"timezone": timezone} if timezone else {}) | fields
     others = [column for column in others if column is not timezone]
     if advice.NO_COLUMN in map(str.lower, choices.availability):
-        return Layout(columns, person, fields, None, choices, week_columns.has_responses(columns, None))
+        return Layout(columns, person, fields, None, breaks, choices, week_columns.has_responses(columns, None))
 
     finder = week_columns.WeekFinder(others)
     chosen = [_get_column(columns, choice) for choice in choices.availability]
     week = finder.choose(chosen) if chosen else next(iter(finder.listed), None)
     if week and set(week.columns) <= set(finder.day_columns) and not week.has_any_hours:
         raise FileFormatError(f"These columns have days, but no times. {advice.LAYOUT}")
-    layout = Layout(columns, person, fields, week, choices, week_columns.has_responses(columns, week))
+    layout = Layout(columns, person, fields, week, breaks, choices, week_columns.has_responses(columns, week))
     options = advice.format_options(columns, own, finder, zones, choices)
     offered_week, offered_zone = week or next(iter(finder.layouts), None), timezone or next(iter(zones), None)
     has_zones = choices.default_timezone or (timezone and all(timezone.cells))

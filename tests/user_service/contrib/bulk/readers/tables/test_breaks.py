@@ -39,12 +39,73 @@ def test_an_ambiguous_break_is_named_in_the_same_message(client):
     assert get_week(client) == f"{MONDAY}; tue 09:00-13:00; tue 13:30-17:00"
 
 
-@pytest.mark.parametrize("row", ["9-17,30 min", "9-17,22:00-02:00", "22:00-06:00,02:00-02:30"])
-def test_a_break_that_cannot_be_placed_is_a_bad_row(client, row):
+@pytest.mark.parametrize(
+    ("row", "cause"),
+    [
+        ("9-17,30 min", "Write a range"),
+        ("9-17,12:00-12:20", "quarter of an hour"),
+        ("9-17,22:00-02:00", "is at night"),
+        ("9:00 AM-5:00 PM,01:00-02:00", "is at night"),
+        ("9-17,12-13; Fri 13-14", "Write only its times"),
+        ("22:00-06:00,12-13", "A night shift cannot have a break"),
+    ],
+)
+def test_a_break_that_cannot_be_placed_is_a_bad_row(client, row, cause):
     options = ["--availability-column", "Mon", *LUNCH]
 
-    assert "A break must be" in import_table(f"Mon,Lunch / {row}", options=options, code=1)
+    assert cause in import_table(f"Mon,Lunch / {row}", options=options, code=1)
     assert get_week(client) is None
+
+
+@pytest.mark.parametrize(
+    ("row", "week"),
+    [
+        ("02:00-10:00,05:00-05:30", "mon 02:00-05:00; mon 05:30-10:00"),
+        ("18-23,10:00-10:15", "mon 18:00-23:00"),
+        ("off,01:00-02:00", ""),
+    ],
+)
+def test_a_break_may_be_early_or_miss_the_shift(client, row, week):
+    import_table(f"Mon,Lunch / {row}", options=["--availability-column", "Mon", *LUNCH])
+
+    assert get_week(client) == week
+
+
+def test_each_column_of_breaks_is_subtracted(client):
+    table = "Day,Start,End,Break,Lunch / Mon,9:00,17:00,10:00-10:15,12-13"
+
+    message = import_table(table, code=1)
+    import_table(table, options=["--availability-column", "Day", "--break-column", "Break", *LUNCH])
+
+    assert "--break-column Break" in message
+    assert "--break-column Lunch" in message
+    assert get_week(client) == "mon 09:00-10:00; mon 10:15-12:00; mon 13:00-17:00"
+
+
+@pytest.mark.parametrize(
+    ("table", "week"),
+    [
+        ("Day,Lunch,Dinner / Mon,11-14,17-22 / Tue,11-14,", "mon 11:00-14:00; mon 17:00-22:00; tue 11:00-14:00"),
+        ("Day,Lunch / Mon,11-14", "mon 11:00-14:00"),
+        ("Day,Start,Break,Resume,End / Mon,9:00,12:00,13:00,17:00", MONDAY),
+    ],
+)
+def test_a_column_that_is_only_named_like_a_break_is_offered_as_hours(client, table, week):
+    headers = table.partition(" / ")[0].replace(",", ", ")
+
+    message = import_table(table, code=int("Start" in headers))  # only listed headers stop the first run
+    [line] = [line for line in message.splitlines() if line.endswith(f" for {headers}")]
+    import_table(table, options=get_offered_options(line))
+
+    assert get_week(client) == week
+
+
+def test_a_lunch_between_two_shifts_is_first_offered_as_a_break(client):
+    table = "Day,Morning,Lunch,Afternoon / Mon,9-12,12-13,13-17"
+
+    import_table(table, options=get_offered_options(import_table(table)))
+
+    assert get_week(client) == MONDAY
 
 
 @pytest.mark.parametrize("table", ["Mon,Room / 13-17,10-12", "Mon,Sat,Role / 9-17,10-12,Nurse"])
