@@ -61,7 +61,7 @@ class EventConstraintsSerializer(ServiceSerializer):
     title = serializers.CharField()
     duration = serializers.IntegerField()
     window = serializers.ListField(
-        child=serializers.JSONField(), help_text="The first minute, the end, and the time zone of the answer."
+        child=serializers.JSONField(), help_text="The first minute, the end, and the time zone of the result."
     )
     attendees = serializers.ListField(child=serializers.CharField())
     optional_attendees = serializers.ListField(child=serializers.CharField())
