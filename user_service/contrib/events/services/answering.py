@@ -19,11 +19,7 @@ from user_service.contrib.meetings.exceptions import (
     UnknownParticipant,
 )
 from user_service.contrib.meetings.formatting import format_next_meeting
-from user_service.contrib.meetings.identifiers import (
-    choose_unique_name,
-    generate_key,
-    normalize_name,
-)
+from user_service.contrib.meetings.identifiers import choose_unique_name, generate_key, normalize_name
 from user_service.contrib.meetings.models import (
     MAX_PARTICIPANTS,
     Event,

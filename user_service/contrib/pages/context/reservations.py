@@ -10,9 +10,7 @@ from common.domain.timezones import to_local
 from common.web.formatting import format_date
 from user_service.contrib.meetings.formatting import format_truncated_list
 from user_service.contrib.meetings.models import EventAggregate, Participant, Slot
-from user_service.contrib.meetings.models.attendance import (
-    compute_reserved_time,
-)
+from user_service.contrib.meetings.models.attendance import compute_reserved_time
 from user_service.contrib.meetings.permissions import Credentials
 from user_service.contrib.meetings.services.agenda import get_logged_in_user
 from user_service.contrib.meetings.services.reserved_time import get_user_reservations
