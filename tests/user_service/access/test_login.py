@@ -37,6 +37,13 @@ def test_session_cookie_is_a_token_hidden_from_scripts(ann: str) -> None:
     assert 0 < cookie["max-age"] <= 86_400  # no longer than the token
 
 
+@pytest.mark.usefixtures("ann")
+def test_session_of_a_lasting_token_ends_after_a_week(create_token: CreateToken) -> None:
+    cookie = log_in(create_token(ANN, days=30)).cookies[authentication.SESSION_COOKIE]
+
+    assert cookie["max-age"] == pytest.approx(7 * 86_400, abs=60)
+
+
 def test_login_stores_the_language_outside_the_etag(ann: str, api_request: APIRequest) -> None:
     before = api_request("GET", f"/users/{ANN}", ann)
 

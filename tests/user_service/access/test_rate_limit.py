@@ -11,6 +11,7 @@ from rest_framework.test import APIClient
 from tests.support.access.tokens import ANN, APIRequest, CreateToken, auth_headers, http_get
 from tests.support.api.problems import assert_problem
 from tests.support.api.threads import call_concurrently
+from tests.support.config.service_settings import evaluate_settings
 from tests.support.system.servers import Service, eventually
 
 LIMIT = 40
@@ -20,6 +21,10 @@ SECONDS_EACH = 60 / LIMIT  # until another request is allowed
 @pytest.fixture(autouse=True)
 def _limit(settings: Any) -> None:
     settings.RATE_PER_MINUTE = LIMIT
+
+
+def test_default_limit_is_600_requests_per_minute() -> None:
+    assert evaluate_settings("user_service.settings")["RATE_PER_MINUTE"] == 600
 
 
 def test_concurrent_requests_do_not_exceed_the_limit(ann: str, create_token: CreateToken) -> None:
