@@ -47,26 +47,24 @@ def add_hours(earlier: Hours, later: Hours) -> Hours:
 
 @lru_cache(maxsize=4096)
 def subtract_break(hours: Hours, text: str) -> Hours:
-    """Remove ranges such as 12-13 from each shift. Raise ValueError with a message for the user."""
-    try:
-        pauses = parse_hours(f"Mon {text}")
-    except ValueError as exc:
-        raise ValueError(f"The break {text[:64]!r} is unclear. {exc}") from None
-    if any(pause.day or pause.is_off for pause in pauses):
-        raise ValueError(f"The break {text[:64]!r} applies to all days of its row. Write only its times.")
+    """Remove a range such as 12-13 from each shift. Raise ValueError with a message for the user."""
     shifts = [shift for shift in hours if not shift.is_off]
     if not shifts:
         return hours
     if any(shift.next_day_end for shift in shifts):
         raise ValueError("A night shift cannot have a break. Leave the break's cell empty.")
-    for pause in pauses:
-        # Beside a shift from 9 AM, 01:00 may well mean 1 PM.
-        if pause.next_day_end or (pause.end <= _NIGHT_END and all(pause.end <= shift.start for shift in shifts)):
-            raise ValueError(f"The break {text[:64]!r} is at night. Write one in the daytime, such as 13:00-13:30.")
-        before = (shift._replace(end=min(shift.end, pause.start)) for shift in shifts)
-        after = (shift._replace(start=max(shift.start, pause.end)) for shift in shifts)
-        shifts = [part for part in (*before, *after) if part.start < part.end]
-    return (*shifts, *(shift for shift in hours if shift.is_off))
+    try:
+        pause, *others = parse_hours(f"Mon {text}")
+    except ValueError as exc:
+        raise ValueError(f"The break {text[:64]!r} is unclear. {exc}") from None
+    if others:
+        raise ValueError(f"The break {text[:64]!r} must be one range of times. Give each break its own column.")
+    # Beside a shift from 9 AM, 01:00 may well mean 1 PM.
+    if pause.next_day_end or pause.end <= min(_NIGHT_END, *(shift.start for shift in shifts)):
+        raise ValueError(f"The break {text[:64]!r} is at night. Write one in the daytime, such as 13:00-13:30.")
+    before = (shift._replace(end=min(shift.end, pause.start)) for shift in shifts)
+    after = (shift._replace(start=max(shift.start, pause.end)) for shift in shifts)
+    return (*(part for part in (*before, *after) if part.start < part.end), *(each for each in hours if each.is_off))
 
 
 @lru_cache(maxsize=4096)

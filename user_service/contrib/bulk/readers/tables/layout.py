@@ -86,6 +86,8 @@ def _build_layout(columns: list[Column], person: Person, title: str, choices: Co
 
     finder = week_columns.WeekFinder(others)
     chosen = [_get_column(columns, choice) for choice in choices.availability]
+    if set(chosen) & set(breaks):
+        raise FileFormatError("Name a column in --availability-column or in --break-column, but not both.")
     week = finder.choose(chosen) if chosen else next(iter(finder.listed), None)
     if week and set(week.columns) <= set(finder.day_columns) and not week.has_any_hours:
         raise FileFormatError(f"These columns have days, but no times. {advice.LAYOUT}")

@@ -44,17 +44,17 @@ class WeekFinder:
         self._labels = {column: _END.sub("", _START.sub("", words)).strip() for column, words in self._words.items()}
         weeks = [column for column in self._columns if _holds_weeks(column) and not self._days[column]]
         times = [column for column in self._columns if not self._days[column] and column not in weeks]
-        breaks = list(filter(_may_hold_breaks, times))
+        breaks = {column for column in times if _BREAK.fullmatch(column.words)}
         layouts = [WeekLayout({"": [(column,)]}) for column in weeks]
         layouts += self._find_layouts([column for column in times if column not in breaks])
         self.listed = list(filter(self._is_listed, layouts))
-        # A Lunch that splits no other hours may be a shift, as beside Dinner. That reading is offered last.
-        if meals := {column for column in breaks if not any(layout.contains(column) for layout in layouts)}:
-            with_meals = self._find_layouts([column for column in times if column in meals or column not in breaks])
-            layouts += [layout for layout in with_meals if meals.intersection(layout.columns)]
-        self.layouts = sorted(
-            layouts, key=lambda each: (each not in self.listed, not meals.isdisjoint(each.columns), -len(each.columns))
-        )
+        self.layouts = sorted(layouts, key=lambda layout: (layout not in self.listed, -len(layout.columns)))
+        # A Lunch that clashes with no other hours may be a shift, as beside Dinner. That reading is offered last.
+        self.layouts += [
+            layout
+            for layout in (self._find_layouts(times) if breaks else ())
+            if breaks.intersection(layout.columns) and (not layouts or any(map(layout.extends, layouts)))
+        ]
 
     def choose(self, chosen: list[Column]) -> WeekLayout:
         """Return the layout of the columns that options name. Unless they are a whole shift, they bring the rest."""
@@ -83,7 +83,8 @@ class WeekFinder:
 
     def find_breaks(self, layout: WeekLayout) -> list[Column]:
         others = [column for column in self._columns if column not in layout.columns and not self._days[column]]
-        return [column for column in others if _may_hold_breaks(column) or layout.contains(column)]
+        named = [each for each in others if _BREAK.fullmatch(each.words) and any(map(values.has_range, each.values))]
+        return [column for column in others if column in named or layout.contains(column)]
 
     def _find_layouts(self, times: list[Column]) -> list[WeekLayout]:
         return [*self._find_grids(times), *self._find_shifts(times)]
@@ -185,10 +186,6 @@ def _holds_weeks(column: Column) -> bool:
     """Other products use "Availability" for values such as "Full-time". "Intervals" is ours."""
     is_ours = (column.words == "intervals" and bool(column.values)) or (is_free_time(column) and column.has_errors)
     return is_ours or any(map(values.has_days_with_times, column.values))
-
-
-def _may_hold_breaks(column: Column) -> bool:
-    return bool(_BREAK.fullmatch(column.words)) and any(map(values.has_range, column.values))
 
 
 def _holds_days(column: Column) -> bool:

@@ -67,6 +67,11 @@ class WeekLayout:
         rows = [cells for cells in column.sample if is_range(cells[column.index])]
         return is_usual(can_parse(is_split, cells) for cells in rows)
 
+    def extends(self, other: "WeekLayout") -> bool:
+        """Return whether this layout has all columns of the other, and can read each row that the other can."""
+        valid_rows = filter(other.is_valid, self.columns[0].sample)
+        return set(other.columns) <= set(self.columns) and all(map(self.is_valid, valid_rows))
+
     def find_unclear_cells(self, cells: list[str]) -> list[str]:
         """Return the cells of an invalid row that cannot be read on their own."""
         texts = [cells[column.index] for column in self.columns if column not in self.day_columns]

@@ -46,7 +46,7 @@ def test_an_ambiguous_break_is_named_in_the_same_message(client):
         ("9-17,12:00-12:20", "quarter of an hour"),
         ("9-17,22:00-02:00", "is at night"),
         ("9:00 AM-5:00 PM,01:00-02:00", "is at night"),
-        ("9-17,12-13; Fri 13-14", "Write only its times"),
+        ("9-17,12-13; Mon 15-16", "must be one range"),
         ("22:00-06:00,12-13", "A night shift cannot have a break"),
     ],
 )
@@ -98,6 +98,33 @@ def test_a_column_that_is_only_named_like_a_break_is_offered_as_hours(client, ta
     import_table(table, options=get_offered_options(line))
 
     assert get_week(client) == week
+
+
+@pytest.mark.parametrize(
+    "table",
+    [
+        "Day,Arrival,Departure,Pause / Mon,09:00,17:00,00:30",
+        "Day,Arrival,Departure,Break,Lunch / Mon,09:00,17:00,00:15,00:30",
+        "Day,Shift,Break,Lunch / Mon,9-17,10:00,12:00",
+    ],
+)
+def test_the_length_or_the_start_of_a_break_is_left_out_of_the_first_offer(client, table):
+    import_table(table, options=get_offered_options(import_table(table)))
+
+    assert get_week(client) == "mon 09:00-17:00"
+
+
+def test_a_lunch_within_one_shift_is_never_offered_as_hours(client):
+    message = import_table("Day,Start,End,Lunch / Mon,9:00,17:00,12-13 / Tue,14:00,18:00,12-13", code=1)
+
+    assert "--availability-column Lunch" not in message
+
+
+def test_a_column_cannot_be_both_hours_and_a_break(client):
+    options = ["--availability-column", "Day", "--availability-column", "Lunch", *LUNCH]
+
+    assert "not both" in import_table("Day,Lunch,Dinner / Mon,11-14,17-22", options=options, code=1)
+    assert get_week(client) is None
 
 
 def test_a_lunch_between_two_shifts_is_first_offered_as_a_break(client):
