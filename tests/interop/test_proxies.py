@@ -31,7 +31,7 @@ def gateway(program: Callable[[str], str], tmp_path_factory: pytest.TempPathFact
     """The gateway in front of the three services, which know their public name."""
     program("haproxy")
     public = {env_name(name, "PUBLIC_URL"): f"https://{NAME}" for name in SERVICES}
-    with System(DATA_DIR=str(tmp_path_factory.mktemp("data")), ALLOWED_HOSTS=NAME, **public) as system:
+    with System(DATA_DIR=str(tmp_path_factory.mktemp("data")), ACCESS="open", ALLOWED_HOSTS=NAME, **public) as system:
         others = {env_name(name, "")[:-1]: system.urls[name].removeprefix("http://") for name in SERVICES}
         with Gateway(system.users, **others, FORWARDED_PROTO="https", TRUSTED_PROXIES="127.0.0.0/8") as gateway:
             yield gateway
