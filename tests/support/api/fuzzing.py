@@ -92,6 +92,8 @@ def before_call(context: HookContext, case: Case[Any], kwargs: dict[str, Any]) -
         _restore_user(case)
     if case.path.endswith("/busy"):
         case.query.pop("start", None)  # the default end is in 732 days
+    if "/calendars/" in case.path and case.media_type == "application/json":
+        case.query.clear()  # these options are for a file as the body
     for values in (case.query, case.body, case.path_parameters):
         if isinstance(values, dict):
             values.update(_fix_strings(values))
