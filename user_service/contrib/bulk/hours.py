@@ -59,6 +59,8 @@ def subtract_break(hours: Hours, text: str) -> Hours:
         raise ValueError(f"The break {text[:64]!r} is unclear. {exc}") from None
     if others:
         raise ValueError(f"The break {text[:64]!r} must be one range of times. Give each break its own column.")
+    if pause.is_off:
+        return hours
     # Beside a shift from 9 AM, 01:00 may well mean 1 PM.
     if pause.next_day_end or pause.end <= min(_NIGHT_END, *(shift.start for shift in shifts)):
         raise ValueError(f"The break {text[:64]!r} is at night. Write one in the daytime, such as 13:00-13:30.")

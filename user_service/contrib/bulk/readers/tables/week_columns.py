@@ -49,11 +49,12 @@ class WeekFinder:
         layouts += self._find_layouts([column for column in times if column not in breaks])
         self.listed = list(filter(self._is_listed, layouts))
         self.layouts = sorted(layouts, key=lambda layout: (layout not in self.listed, -len(layout.columns)))
-        # A Lunch that clashes with no other hours may be a shift, as beside Dinner. That reading is offered last.
+        # A Lunch may be a shift, as beside Dinner, or end the morning, as before Resume. That reading is offered last.
         self.layouts += [
             layout
             for layout in (self._find_layouts(times) if breaks else ())
-            if breaks.intersection(layout.columns) and (not layouts or any(map(layout.extends, layouts)))
+            if breaks.intersection(layout.columns)
+            if not layouts or any(layout.extends(other, breaks) for other in layouts)
         ]
 
     def choose(self, chosen: list[Column]) -> WeekLayout:
@@ -84,7 +85,7 @@ class WeekFinder:
     def find_breaks(self, layout: WeekLayout) -> list[Column]:
         others = [column for column in self._columns if column not in layout.columns and not self._days[column]]
         named = [each for each in others if _BREAK.fullmatch(each.words) and any(map(values.has_range, each.values))]
-        return [column for column in others if column in named or layout.contains(column)]
+        return [column for column in others if column in named or is_usual(layout.find_splits(column))]
 
     def _find_layouts(self, times: list[Column]) -> list[WeekLayout]:
         return [*self._find_grids(times), *self._find_shifts(times)]

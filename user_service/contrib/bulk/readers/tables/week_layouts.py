@@ -9,7 +9,7 @@ from itertools import chain
 from user_service.contrib.bulk.hours import parse_hours, subtract_break
 from user_service.contrib.bulk.readers.tables import hour_values as values
 from user_service.contrib.bulk.readers.tables.columns import Column
-from user_service.contrib.bulk.readers.values import can_parse, is_usual
+from user_service.contrib.bulk.readers.values import can_parse
 
 # The columns with the times of a day: one with ranges, or a start and an end.
 Times = tuple[Column, ...]
@@ -57,20 +57,27 @@ class WeekLayout:
     def is_valid(self, cells: list[str]) -> bool:
         return can_parse(lambda row: parse_hours(self.build_text(row)), cells)
 
-    def contains(self, column: Column) -> bool:
-        """Return whether most ranges of another column split the hours of their row, as a break does."""
+    def find_splits(self, column: Column) -> list[bool]:
+        """Return for each range of another column whether it splits the hours of its row, as a break does."""
 
         def is_split(cells: list[str]) -> bool:
             hours = parse_hours(self.build_text(cells))
             return len(subtract_break(hours, cells[column.index])) > len(hours)
 
-        rows = [cells for cells in column.sample if is_range(cells[column.index])]
-        return is_usual(can_parse(is_split, cells) for cells in rows)
+        return [can_parse(is_split, cells) for cells in column.sample if is_range(cells[column.index])]
 
-    def extends(self, other: "WeekLayout") -> bool:
-        """Return whether this layout has all columns of the other, and can read each row that the other can."""
-        valid_rows = filter(other.is_valid, self.columns[0].sample)
-        return set(other.columns) <= set(self.columns) and all(map(self.is_valid, valid_rows))
+    def extends(self, other: "WeekLayout", breaks: set[Column]) -> bool:
+        """Return whether this layout adds hours to the other with `breaks`. A few bad rows do not matter."""
+        added = [column for column in self.columns if column in breaks]
+        if not set(other.columns) <= set(self.columns) or any(any(other.find_splits(column)) for column in added):
+            return False
+        # A single time may end the morning. In any other place, it is the length or the start of a break.
+        days = (self.shift, *self.times_by_days.values())
+        inner_ends = {times[-1] for all_times in days for times in all_times[:-1]}
+        if not all(column in inner_ends or any(map(values.has_range, column.values)) for column in added):
+            return False
+        rows = [row for row in filter(other.is_valid, self.columns[0].sample) if _has_times(added, row)]
+        return not rows or any(map(self.is_valid, rows))
 
     def find_unclear_cells(self, cells: list[str]) -> list[str]:
         """Return the cells of an invalid row that cannot be read on their own."""
@@ -120,6 +127,10 @@ def _parse_days(cell: str, times: str) -> str:
     if "," in (days := values.parse_weekdays(cell)) and not times:
         raise ValueError(f"{cell!r} has no times. Write its times or 'off' beside it.")
     return days
+
+
+def _has_times(columns: list[Column], cells: list[str]) -> bool:
+    return any(values.has_range(cell := cells[column.index]) or values.is_time(cell) for column in columns)
 
 
 def _join_times(all_times: Iterable[Times], cells: list[str]) -> str:

@@ -63,6 +63,7 @@ def test_a_break_that_cannot_be_placed_is_a_bad_row(client, row, cause):
         ("02:00-10:00,05:00-05:30", "mon 02:00-05:00; mon 05:30-10:00"),
         ("18-23,10:00-10:15", "mon 18:00-23:00"),
         ("off,01:00-02:00", ""),
+        ("9-17,closed;", "mon 09:00-17:00"),
     ],
 )
 def test_a_break_may_be_early_or_miss_the_shift(client, row, week):
@@ -88,6 +89,7 @@ def test_each_column_of_breaks_is_subtracted(client):
         ("Day,Lunch,Dinner / Mon,11-14,17-22 / Tue,11-14,", "mon 11:00-14:00; mon 17:00-22:00; tue 11:00-14:00"),
         ("Day,Lunch / Mon,11-14", "mon 11:00-14:00"),
         ("Day,Start,Break,Resume,End / Mon,9:00,12:00,13:00,17:00", MONDAY),
+        ("Day,Arrival,Break,Resume,Departure / Mon,9:00,12:00,13:00,17:00", MONDAY),
     ],
 )
 def test_a_column_that_is_only_named_like_a_break_is_offered_as_hours(client, table, week):
@@ -106,18 +108,49 @@ def test_a_column_that_is_only_named_like_a_break_is_offered_as_hours(client, ta
         "Day,Arrival,Departure,Pause / Mon,09:00,17:00,00:30",
         "Day,Arrival,Departure,Break,Lunch / Mon,09:00,17:00,00:15,00:30",
         "Day,Shift,Break,Lunch / Mon,9-17,10:00,12:00",
+        "Day,Time in,Time out,Lunch,Total / Mon,09:00,17:00,02:00,06:00",
     ],
 )
 def test_the_length_or_the_start_of_a_break_is_left_out_of_the_first_offer(client, table):
-    import_table(table, options=get_offered_options(import_table(table)))
+    import_table(table, options=get_offered_options(import_table(table, code=int("Time in" in table))))
 
     assert get_week(client) == "mon 09:00-17:00"
 
 
-def test_a_lunch_within_one_shift_is_never_offered_as_hours(client):
-    message = import_table("Day,Start,End,Lunch / Mon,9:00,17:00,12-13 / Tue,14:00,18:00,12-13", code=1)
+@pytest.mark.parametrize(
+    "table",
+    [
+        "Day,Start,End,Lunch / Mon,9:00,17:00,12-13 / Tue,14:00,18:00,12-13",
+        "Day,Start,End,Lunch / Mon,9:00,17:00,12:00 / Tue,14:00,18:00,",
+        "Day,Start,End,Lunch,Total / Mon,09:00,17:00,01:00,07:00",
+        "Day,Start,End,Total,Lunch / Mon,14:00,22:00,7:00,1:00",
+        "Day,Arrival,Departure,Lunch,Total / Mon,09:00,17:00,01:00,07:00",
+        "Day,Start,Break,Lunch,End / Mon,9:00,10:30,12:30,17:00",
+        "Day,Start,End,Lunch,Back / Mon,9:00,17:00,12:00,13:00 / Tue,14:00,18:00,12:00,13:00",
+        "Day,Arrival,Departure,Break,Lunch / Mon,09:00,17:00,00:15,00:30",
+    ],
+)
+def test_a_real_break_is_never_offered_as_hours(client, table):
+    message = import_table(table, code=int("Start" in table))
 
+    assert "--availability-column Day" in message
     assert "--availability-column Lunch" not in message
+
+
+@pytest.mark.parametrize(
+    ("table", "cause"),
+    [
+        ("Day,Start,Break,Resume,End / Mon,9:00,12:00,13:00,17:00 / Fri,9:00,,,13:00", "needs a start and an end"),
+        ("Day,Lunch,Dinner / Mon,11-14,17-22 / Tue,11-14, / Sat,11-17,16-22", "overlap"),
+    ],
+)
+def test_one_bad_row_does_not_hide_the_offer_of_all_columns(client, table, cause):
+    headers = table.partition(" / ")[0].replace(",", ", ")
+
+    message = import_table(table, code=int("Start" in headers))
+    [line] = [line for line in message.splitlines() if line.endswith(f" for {headers}")]
+
+    assert cause in import_table(table, options=get_offered_options(line), code=1)
 
 
 def test_a_column_cannot_be_both_hours_and_a_break(client):
