@@ -71,10 +71,10 @@ class WeekLayout:
         added = [column for column in self.columns if column in breaks]
         if not set(other.columns) <= set(self.columns) or any(any(other.find_splits(column)) for column in added):
             return False
-        # A single time may end the morning. In any other place, it is the length or the start of a break.
+        # A single time may start or end a shift that another follows. Else it is the length or the start of a break.
         days = (self.shift, *self.times_by_days.values())
-        inner_ends = {times[-1] for all_times in days for times in all_times[:-1]}
-        if not all(column in inner_ends or any(map(values.has_range, column.values)) for column in added):
+        earlier = {*chain(*(times for all_times in days for times in all_times[:-1] if not breaks.issuperset(times)))}
+        if not all(column in earlier or any(map(values.has_range, column.values)) for column in added):
             return False
         rows = [row for row in filter(other.is_valid, self.columns[0].sample) if _has_times(added, row)]
         return not rows or any(map(self.is_valid, rows))

@@ -88,6 +88,7 @@ def test_each_column_of_breaks_is_subtracted(client):
     [
         ("Day,Lunch,Dinner / Mon,11-14,17-22 / Tue,11-14,", "mon 11:00-14:00; mon 17:00-22:00; tue 11:00-14:00"),
         ("Day,Lunch / Mon,11-14", "mon 11:00-14:00"),
+        ("Day,Lunch,Lunch end,Dinner,Dinner end / Mon,11:00,14:00,17:00,22:00", "mon 11:00-14:00; mon 17:00-22:00"),
         ("Day,Start,Break,Resume,End / Mon,9:00,12:00,13:00,17:00", MONDAY),
         ("Day,Arrival,Break,Resume,Departure / Mon,9:00,12:00,13:00,17:00", MONDAY),
     ],
@@ -126,6 +127,7 @@ def test_the_length_or_the_start_of_a_break_is_left_out_of_the_first_offer(clien
         "Day,Start,End,Total,Lunch / Mon,14:00,22:00,7:00,1:00",
         "Day,Arrival,Departure,Lunch,Total / Mon,09:00,17:00,01:00,07:00",
         "Day,Start,Break,Lunch,End / Mon,9:00,10:30,12:30,17:00",
+        "Day,Break,Lunch,Start,End / Mon,00:15,00:30,09:00,17:00",
         "Day,Start,End,Lunch,Back / Mon,9:00,17:00,12:00,13:00 / Tue,14:00,18:00,12:00,13:00",
         "Day,Arrival,Departure,Break,Lunch / Mon,09:00,17:00,00:15,00:30",
     ],
