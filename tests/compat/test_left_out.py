@@ -14,6 +14,7 @@ from tests.support.system.commands import run
 from tests.support.system.releases import OldService, unpack_release
 from tests.support.system.servers import ROOT, Redis, Service, eventually
 from tests.support.system.worker import Worker
+from user_service.store import keys
 
 DORA = "dora@example.org"
 POLL = {"title": "Lunch", "timezone": "UTC", "weekdays": ["monday"], "start": "09:00", "end": "12:00"}
@@ -48,16 +49,13 @@ def test_stored_polls_open_whole_and_send_no_email(tmp_path, commit):
             call("PUT", f"{url}/events/{event_id}/people/Ben", intervals=MORNING)
             return event_id
 
-        def receive_until_invited(url, address):
-            """The worker sends in order, so earlier emails have arrived by then."""
-            received, booking = [], {"title": "Last", "attendees": [ANN], "invite": [address], "if_free": False}
-            call("PUT", f"{url}/bookings/{address.partition('@')[0]}", admin, **booking, **SLOT)
-            eventually(
-                lambda: received.extend(email["To"] for email in mail.take()) or address in received,
-                "the invitation",
-                seconds=60,
-            )
-            return received
+        def receive(event_ids):
+            """Have the worker compare the polls with their logs, as a change does. Return all new emails."""
+            with redis.client() as client:
+                for event_id in event_ids:
+                    client.zadd(keys.outbox(keys.bucket_tag(event_id)), {event_id: 0})
+                eventually(lambda: not client.keys(keys.outbox("*")), "empty outboxes", seconds=60)
+            return [(email["To"], email["Subject"]) for email in mail.take()]
 
         with OldService(source, "user-service", **settings) as old, Worker(redis.url, source, **env):
             added, unmarked, series = ids = [create_poll(old.url) for _ in range(3)]
@@ -68,10 +66,9 @@ def test_stored_polls_open_whole_and_send_no_email(tmp_path, commit):
             interview = {"start": "2030-01-14T09:00:00Z", "end": "2030-01-14T10:00:00Z"}
             call("PUT", f"{old.url}/bookings/interview", admin, title="Interview", attendees=[DORA], **interview)
             call("PUT", f"{old.url}/events/{series}/slot", **SLOT, repeat="weekly", until="2030-01-21")
-            receive_until_invited(old.url, "before@example.org")
+            receive(ids)
             paths = [f"/events/{event_id}{suffix}" for event_id in ids for suffix in ("", "/people/Dora")]
             stored = [json.dumps(call("GET", old.url + path)).replace(old.url, "") for path in paths]
-        mail.take()
 
         with Service("user-service", **settings) as new, Worker(redis.url, ROOT, **env):
             for path, before in zip(paths, stored, strict=True):
@@ -82,4 +79,6 @@ def test_stored_polls_open_whole_and_send_no_email(tmp_path, commit):
             if commit == "34696fae":
                 assert "takes place without you on 7 Jan" in pages[added]
                 assert "takes place without you on 14 Jan" in pages[series]
-            assert receive_until_invited(new.url, "after@example.org") == ["after@example.org"]
+            assert receive([added, unmarked]) == []
+            # The next change of the series corrects her calendar, to which 2.0 has added all dates.
+            assert receive([series]) == ([(DORA, "Series updated: Lunch")] if commit == "34696fae" else [])
