@@ -52,11 +52,12 @@ def test_every_unsafe_setting_is_named_at_once() -> None:
 @pytest.mark.long
 @pytest.mark.parametrize("url", ["redis://redis:6379/0", "redis://:development@redis:6379/0"])
 def test_unset_access_and_password_are_unsafe(url: str) -> None:
-    _, *lines = capture_startup_error(ACCESS="", REDIS_PASSWORD="", REDIS_URL=url)
+    """A public URL would make tokens the default."""
+    lines = capture_startup_error(ACCESS="", USER_SERVICE_PUBLIC_URL="", REDIS_PASSWORD="", REDIS_URL=url)
 
-    assert len(lines) == 2
-    assert "Set ACCESS=token" in lines[0]
-    assert "Set REDIS_PASSWORD to a secret" in lines[1]
+    access, password = lines[lines.index("This service does not start:") + 1 :]
+    assert "Set ACCESS=token" in access
+    assert "Set REDIS_PASSWORD to a secret" in password
 
 
 @pytest.mark.long
