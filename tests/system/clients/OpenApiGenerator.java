@@ -8,6 +8,7 @@ import java.util.List;
 import suggestion.api.SuggestionsApi;
 import suggestion.api.SuggestionsApi.APISuggestRequest;
 import user.api.*;
+import user.api.UsersApi.APIReplaceCalendarRequest;
 import user.model.*;
 
 class OpenApiGenerator {
@@ -57,8 +58,10 @@ class OpenApiGenerator {
         var ann = group.get(0);
         System.out.println(users.updateUser(ann, null, null, new UserChanges().name("Anna")).getName());
         var pushed = new NewCalendar().kind(NewCalendarKindEnum.BUSY).intervals(List.of());
-        var edited = json.convertValue(users.replaceCalendar(ann, "work", pushed, null), NewCalendar.class);
-        System.out.println(users.replaceCalendar(ann, "work", edited.tentative(TentativeEnum.FREE), null).getTentative());
+        var work = APIReplaceCalendarRequest.newBuilder().email(ann).name("work");
+        var edited = json.convertValue(users.replaceCalendar(work.newCalendar(pushed).build()), NewCalendar.class);
+        edited.tentative(TentativeEnum.FREE);
+        System.out.println(users.replaceCalendar(work.newCalendar(edited).build()).getTentative());
         var sync = queries.common(common).getCalendars();
         System.out.println(((List<?>) sync.getStale()).size() + " " + ((List<?>) sync.getNotConnected()).get(0));
 
