@@ -1,7 +1,7 @@
 # The images of the three services and the gateway. SERVICE is the folder of a service; the context is the root folder.
 
 # A base without pip, documentation and translations, as one layer that all images share.
-FROM python:3.13-slim-trixie AS python
+FROM python:3.14-slim-trixie AS python
 RUN rm -rf /usr/local/lib/python3*/site-packages /usr/lib/python3/dist-packages /usr/share/python-wheels \
     /usr/share/doc /usr/share/info /usr/share/locale /usr/share/man
 
@@ -12,7 +12,7 @@ WORKDIR /app
 COPY compose/healthcheck.py compose/
 HEALTHCHECK --interval=2s --timeout=3s --start-period=30s --retries=3 CMD ["python", "-IS", "compose/healthcheck.py"]
 
-FROM python:3.13-slim-trixie AS build
+FROM python:3.14-slim-trixie AS build
 ARG SERVICE
 WORKDIR /app
 COPY ${SERVICE}/requirements.lock ${SERVICE}/

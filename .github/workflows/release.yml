@@ -15,6 +15,8 @@ jobs:
       - run: apt-get update && apt-get install --yes bzip2 ca-certificates curl git iproute2 procps python3-venv
       - uses: actions/checkout@v6
         with: {fetch-depth: 0} # the compatibility tests start earlier releases
+      - uses: actions/setup-node@v6
+        with: {node-version-file: .node-version}
       - uses: mamba-org/setup-micromamba@v2
         with: {micromamba-binary-path: /usr/local/bin/micromamba, init-shell: none}
       - run: git config --global --add safe.directory '*'

@@ -6,13 +6,12 @@ jobs:
   gate:
     runs-on: ubuntu-latest
     timeout-minutes: 56 # twice the slowest time in common/manual/contributing/tests.md
-    strategy:
-      matrix: {python: ["3.11", "3.14"]}
     steps:
       - uses: actions/checkout@v6
         with: {fetch-depth: 0} # the compatibility tests start earlier releases
       - uses: actions/setup-python@v6
-        with: {python-version: "${{ matrix.python }}"}
+      - uses: actions/setup-node@v6
+        with: {node-version-file: .node-version}
       - run: .ci/run
 
   containers:
@@ -21,7 +20,6 @@ jobs:
     steps:
       - uses: actions/checkout@v6
       - uses: actions/setup-python@v6
-        with: {python-version: "3.14"}
       - run: make test-compose
 
   mac:
@@ -30,7 +28,6 @@ jobs:
     steps:
       - uses: actions/checkout@v6
       - uses: actions/setup-python@v6
-        with: {python-version: "3.14"}
       - run: make .venv/run
       - name: Start the system, and send the first query of the README
         run: |

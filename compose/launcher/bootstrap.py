@@ -15,11 +15,10 @@ from typing import NamedTuple
 
 from compose.launcher import conda_forge
 
-# Minor versions of Python 3. On a Mac, some packages have no wheel for 3.11.
-SUPPORTED = range(12 if sys.platform == "darwin" else 11, 15)
-SUPPORTED_TEXT = f"Python 3.{SUPPORTED[0]} to 3.{SUPPORTED[-1]}"
+# Minor versions of Python 3. The wheels of orjson for 3.15 need glibc 2.39, which Debian 12, for one, lacks.
+SUPPORTED = 14  # as in .python-version
+SUPPORTED_TEXT = f"Python 3.{SUPPORTED}"
 OLDEST_INSTALLER = 9  # see the group `installer` in pyproject.toml
-DOWNLOADED = 13
 
 VENV = Path(".venv").absolute()
 VENV_PYTHON = str(VENV / "bin" / "python")
@@ -81,7 +80,7 @@ def get_requested_python() -> "Python | None":
     if not command:
         return None
     python = inspect_python(command)
-    if not python or python.minor not in SUPPORTED:
+    if not python or python.minor != SUPPORTED:
         rule = f"must name {SUPPORTED_TEXT}, not {command!r}"
         if not is_venv_usable():
             sys.exit(f"PYTHON {rule}: unset it to let make find or download one.")
@@ -96,9 +95,9 @@ def get_requested_python() -> "Python | None":
 def find_python() -> "Python | None":
     """Return the first supported Python that can create a virtual environment."""
     fallback = None
-    for command in ("python3", *(f"python3.{minor}" for minor in reversed(SUPPORTED)), OWN_PYTHON):
+    for command in ("python3", f"python3.{SUPPORTED}", OWN_PYTHON):
         python = inspect_python(command)
-        if python and python.minor in SUPPORTED and python.has_ensurepip:
+        if python and python.minor == SUPPORTED and python.has_ensurepip:
             if not python.is_free_threaded:  # for which orjson would have to be compiled
                 return python
             fallback = fallback or python
@@ -110,21 +109,21 @@ def download_python() -> Python:
     if not own or own.minor < OLDEST_INSTALLER:
         sys.exit(f"This Python is too old to download a newer one: install {SUPPORTED_TEXT}.")
     create_venv(own)  # for its pip, which the system may lack
-    print(f"Found no {SUPPORTED_TEXT}. Downloading Python 3.{DOWNLOADED} from conda-forge into .venv.", flush=True)
+    print(f"Found no {SUPPORTED_TEXT}. Downloading it from conda-forge into .venv.", flush=True)
     # Python has its folder built in, so it is installed in place. An earlier one may be incomplete, or have been moved.
     prefix = DOWNLOADS / "python"
     shutil.rmtree(prefix, ignore_errors=True)
     try:
-        conda_forge.install(f"python=3.{DOWNLOADED}", prefix, VENV_PYTHON)
+        conda_forge.install(f"python=3.{SUPPORTED}", prefix, VENV_PYTHON)
     except OSError:
         sys.exit(f"Python could not be downloaded: check your network, or install {SUPPORTED_TEXT}.")
-    return Python(str(prefix / "bin" / "python3"), DOWNLOADED, has_ensurepip=True, is_free_threaded=False)
+    return Python(str(prefix / "bin" / "python3"), SUPPORTED, has_ensurepip=True, is_free_threaded=False)
 
 
 def is_venv_usable(requested: "Python | None" = None) -> bool:
     """An update of the system may have removed the Python of .venv, or replaced it with another version."""
     python = inspect_python(VENV_PYTHON)
-    if not python or python.minor not in SUPPORTED or (requested and requested.path != python.path):
+    if not python or python.minor != SUPPORTED or (requested and requested.path != python.path):
         return False
     # `python -m venv` writes the script last.
     is_finished = (VENV / "bin" / "activate").exists() or (VENV / "conda-meta").exists()

@@ -12,14 +12,14 @@ from pathlib import Path
 import pytest
 
 from compose.launcher import conda_forge
+from compose.launcher.bootstrap import SUPPORTED
 from compose.launcher.redis_server import find_redis_server
-from tests.support.system.documentation import NEWEST_PYTHON, OLDEST_PYTHON
 from tests.support.system.servers import HOST, ROOT, Server, System, eventually
 
 PYTHON = Path(sys.executable).resolve()
 UV = Path(sys.executable).with_name("uv")
 SITE_PACKAGES = Path(sysconfig.get_path("purelib"))
-TOO_NEW = NEWEST_PYTHON + 1
+TOO_NEW = SUPPORTED + 1
 PACKAGES = ("common", "compose", "user_service", "availability_service", "suggestion_service")
 TOOLS = ("make", "sh", "dirname", "setpriv", "uname")
 OFFLINE = {
@@ -126,7 +126,7 @@ def test_python_is_downloaded_into_the_checkout_if_none_is_supported(machine, mi
 
     output = machine.make(".venv/run")
 
-    assert "Downloading Python 3." in output[0]
+    assert f"Found no Python 3.{SUPPORTED}. Downloading it" in output[0]
     assert machine.get_venv_python().is_relative_to(machine.venv)
     assert machine.evaluate("os.path.exists(ssl.get_default_verify_paths().openssl_cafile)") == "True"
     assert machine.make(".venv/run", **OFFLINE) == []
@@ -155,12 +155,12 @@ def test_named_python_replaces_venv_only_if_it_is_supported(machine):
     machine.make(".venv/run")
 
     [warning] = machine.make(".venv/run", f"PYTHON={get_python(TOO_NEW)}")
-    assert f"Python 3.{OLDEST_PYTHON} to 3.{NEWEST_PYTHON}" in warning
+    assert f"must name Python 3.{SUPPORTED}" in warning
     assert machine.get_venv_python() == PYTHON
 
-    machine.make(".venv/run", f"PYTHON={get_python(NEWEST_PYTHON)}")
+    machine.make(".venv/run", f"PYTHON={get_python(SUPPORTED)}")
     machine.make(".venv/test")
-    assert machine.get_venv_python() == Path(get_python(NEWEST_PYTHON)).resolve()
+    assert machine.get_venv_python() == Path(get_python(SUPPORTED)).resolve()
 
 
 @pytest.mark.long
@@ -201,7 +201,7 @@ def test_clone_with_autocrlf_runs_after_an_interrupted_installation(machine, tmp
     machine.checkout = clone
 
     with machine.start_make(".venv/run") as make:
-        eventually(lambda: any(clone.glob(".venv/lib/*/site-packages/django-5*/METADATA")), "Django", seconds=300)
+        eventually(lambda: any(clone.glob(".venv/lib/*/site-packages/django-[0-9]*/METADATA")), "Django", seconds=300)
         make.stop(signal.SIGINT)
     machine.make(".venv/run")
 
@@ -316,7 +316,7 @@ def test_venv_of_uv_is_used_and_keeps_its_content(machine):
     machine.add_package("mine")
 
     machine.make(".venv/run", **OFFLINE)
-    [warning] = machine.make(".venv/run", f"PYTHON={get_python(12 if sys.version_info.minor == 13 else 13)}")
+    [warning] = machine.make(".venv/run", f"PYTHON={get_python(SUPPORTED)}")
 
     assert warning.startswith("Ignoring PYTHON")
     assert machine.evaluate("__import__('mine').__name__") == "mine"
@@ -372,7 +372,7 @@ def test_venv_is_not_replaced_until_its_system_has_stopped(machine, tmp_path):
 
 @pytest.mark.extended
 def test_normal_python_is_preferred_to_a_free_threaded_one(machine):
-    machine.add_program("python3", conda_forge.get_or_install("python3", "python-freethreading 3.13.*"))
+    machine.add_program("python3", conda_forge.get_or_install("python3", f"python-freethreading 3.{SUPPORTED}.*"))
     machine.add_program(f"python3.{sys.version_info.minor}", PYTHON)
 
     machine.make(".venv/run", **OFFLINE)

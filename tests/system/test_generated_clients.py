@@ -39,10 +39,11 @@ PROGRAMS = {
     "TypeScript with Hey API": "hey_api.ts",
 }
 BOOKING_PROGRAM = Path(__file__).with_name("generated_booking_client.py")
-PYTHON = ("openapi-python-client==0.29.1", "openapi-generator-cli==7.26.0")
+PYTHON = ("openapi-python-client==0.29.1", "openapi-generator-cli==7.29.0")
 NODE = (
-    *("openapi-typescript@7.13.0", "openapi-fetch@0.17.0", "@hey-api/openapi-ts@0.95.0"),
-    *("typescript@5.9.3", "esbuild@0.25.12", "@types/node@22"),
+    *("openapi-typescript@7.13.0", "openapi-fetch@0.17.0", "@hey-api/openapi-ts@0.99.0"),
+    # openapi-typescript accepts no TypeScript after 5.
+    *("typescript@5.9.3", "esbuild@0.28.2", "@types/node@26"),
 )
 COMPILE = (
     *("--strict", "--noEmit", "--skipLibCheck", "--module", "esnext", "--moduleResolution", "bundler"),

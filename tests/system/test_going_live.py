@@ -172,7 +172,7 @@ def test_prometheus_scrapes_each_container_once_and_notices_a_stopped_service(ch
     (checkout.folder / "debian.yaml").write_text(f"""
         services:
           prometheus:
-            image: python:3.13-slim-trixie
+            image: python:3.14-slim-trixie
             command: [/prometheus, --config.file=/etc/prometheus/prometheus.yml]
             volumes: ["{program}:/prometheus:ro"]
             networks: !override [private]

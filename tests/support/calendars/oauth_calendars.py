@@ -103,7 +103,7 @@ class OAuthCalendars(StubServer):
             if grant is None or (grant.challenge, grant.redirect_uri) != (challenge, form["redirect_uri"]):
                 return respond_with_error("400 Bad Request", "invalid_grant")
             claims = {"iss": self.url, "aud": CLIENT["client_id"], "sub": "1"} | self.claims
-            token["id_token"] = jwt.encode(claims, "x" * 32)
+            token["id_token"] = jwt.encode(claims, jwt.Key.load("x" * 32, "HS256"))
             if grant.is_offline:
                 token["refresh_token"] = self.add_refresh_token(grant)
         else:

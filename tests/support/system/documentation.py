@@ -107,7 +107,7 @@ def _matches(expected: Any, actual: Any) -> bool:
     if isinstance(expected, list) and isinstance(actual, list):
         if expected and expected[-1] == ANYTHING:
             expected, actual = expected[:-1], actual[: len(expected) - 1]
-        return len(expected) == len(actual) and all(map(_matches, expected, actual))
+        return len(expected) == len(actual) and all(map(_matches, expected, actual, strict=True))
     return bool(expected == actual)
 
 
@@ -152,6 +152,3 @@ def crawl_manual(index_url: str) -> set[str]:
         address, _, heading = link.partition("#")
         assert not heading or f' id="{heading}"' in pages[address], link
     return {address.removeprefix(f"{index_url}/") for address in pages.keys() - {index_url}}
-
-
-OLDEST_PYTHON, NEWEST_PYTHON = map(int, re.findall(r"Python 3\.(\d+) to 3\.(\d+)", (ROOT / "README.md").read_text())[0])

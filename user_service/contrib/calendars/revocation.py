@@ -54,7 +54,7 @@ def _revoke_token(user: User, calendar: Calendar, network_error: str) -> None:
     except ProviderNotConfigured:
         raise _RevocationError("GOOGLE_CLIENT_ID and GOOGLE_CLIENT_SECRET are not both set") from None
 
-    response = OAuthClient(app).post(app.revoke_url, data={"token": token}, withhold_token=True)
+    response = OAuthClient(app).request("POST", app.revoke_url, data={"token": token}, withhold_token=True)
     was_already_invalid = response.status_code == HTTPStatus.BAD_REQUEST and "invalid_token" in response.text
     if response.status_code != HTTPStatus.OK and not was_already_invalid:
         raise _RevocationError(f"Google responded with {response.status_code}")

@@ -36,7 +36,7 @@ class OAuthCallback:
     """
 
     context: Any
-    token_params: dict[str, str]
+    token_params: dict[str, Any]
 
 
 def start_oauth_flow(

@@ -115,7 +115,7 @@ def _build_login_error(error_code: object) -> APIException:
     return LoginFailed(gettext("Your login provider has refused the login. Try again."))
 
 
-def _fetch_claims(metadata: Mapping[str, Any], token_params: Mapping[str, str], nonce: str) -> Claims:
+def _fetch_claims(metadata: Mapping[str, Any], token_params: Mapping[str, Any], nonce: str) -> Claims:
     """Exchange the authorization code for an ID token, and verify it."""
     session = build_oauth_session(metadata)
     id_token = session.fetch_token(metadata["token_endpoint"], **token_params)["id_token"]

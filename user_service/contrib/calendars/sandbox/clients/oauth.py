@@ -75,7 +75,7 @@ class AccountAccessError(Exception):
         self.error = error
 
 
-class OAuthClient(OAuth2Session):  # type: ignore[misc]  # Authlib has no types
+class OAuthClient(OAuth2Session):
     """An OAuth client that limits the time and size of responses, and follows no redirects."""
 
     def __init__(self, app: OAuthApp, **options: Any) -> None:
