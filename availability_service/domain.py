@@ -52,7 +52,7 @@ class _DatedToggles(NamedTuple):
     busy: BitToggles
 
     @classmethod
-    def empty(cls) -> "_DatedToggles":
+    def empty(cls) -> _DatedToggles:
         return cls(defaultdict(int), defaultdict(int), defaultdict(int))
 
 

@@ -52,7 +52,7 @@ class RequestedCriteria:
         """How many minutes of common time are needed after the end of the window."""
         return self.duration if self.may_run_over and self.duration is not None else 0
 
-    def resolve(self, event: EventDetails | None) -> "Criteria":
+    def resolve(self, event: EventDetails | None) -> Criteria:
         """Return the criteria with the defaults of the query's event, if it has one."""
         default_duration = event.duration if event else DEFAULT_DURATION
         duration = default_duration if self.duration is None else self.duration

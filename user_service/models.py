@@ -153,7 +153,7 @@ class User:
         data.update(self.unknown_fields)
         return orjson.dumps(data)
 
-    def to_availability(self, start: int, end: int, sync_status: CalendarSyncStatus | None = None) -> "Availability":
+    def to_availability(self, start: int, end: int, sync_status: CalendarSyncStatus | None = None) -> Availability:
         """Return the effective availability in this window. Without `sync_status`, it has no unread time."""
         return build_availability(self.email, parse_user_record(self.encode()), start, end, sync_status)
 

@@ -3,7 +3,7 @@
 import base64
 import re
 from collections.abc import Callable, Sequence
-from typing import TYPE_CHECKING, Any, ClassVar, Generic, TypeVar
+from typing import TYPE_CHECKING, Any, ClassVar
 
 from django.http import QueryDict
 from drf_spectacular.utils import extend_schema_field
@@ -25,8 +25,6 @@ DEFAULT_PAGE_SIZE = 100
 MAX_PAGE_SIZE = 1000
 
 _BASE64URL = re.compile("([A-Za-z0-9_-]{4})*([A-Za-z0-9_-]{4}|[A-Za-z0-9_-]{3}=|[A-Za-z0-9_-]{2}==)")
-
-T = TypeVar("T")
 
 
 @extend_schema_field({"type": "string", "pattern": f"^{_BASE64URL.pattern}$"})
@@ -60,7 +58,7 @@ class UserQuerySerializer(PageQuerySerializer):
     )
 
 
-class KeysetPagination(BasePagination, Generic[T]):
+class KeysetPagination[T](BasePagination):
     """Pages through items that are ordered by a unique string, so concurrent changes never shift a page.
 
     Create it from the validated data of a `PageQuerySerializer`. Subclasses implement `get_key`, and set
@@ -79,7 +77,7 @@ class KeysetPagination(BasePagination, Generic[T]):
         raise NotImplementedError
 
     def paginate_queryset(  # type: ignore[override]  # there is no ORM, and so no QuerySet
-        self, queryset: Callable[[str, int], Sequence[T]], request: Request | None = None, view: "APIView | None" = None
+        self, queryset: Callable[[str, int], Sequence[T]], request: Request | None = None, view: APIView | None = None
     ) -> list[T]:
         """Return the current page. `queryset(after, count)` returns the first `count` items with a greater key."""
         self.request = request

@@ -8,17 +8,17 @@ other references, such as entries in the sharing lists of other users, takes a s
 """
 
 from collections.abc import Iterable, Iterator, Sequence
-from typing import Protocol, TypeVar
+from typing import Protocol
 
 from django.dispatch import Signal
-
-_Item = TypeVar("_Item")
 
 
 class ProgressTracker(Protocol):
     """Yields the items of a scan, and shows its progress."""
 
-    def __call__(self, pages: Iterable[Sequence[_Item]], label: str, total: int | None = None) -> Iterator[_Item]: ...
+    def __call__[Item](
+        self, pages: Iterable[Sequence[Item]], label: str, total: int | None = None
+    ) -> Iterator[Item]: ...
 
 
 # A caller who was verified by an OpenID provider has created their own user. Arguments: `caller`, `user`.

@@ -75,7 +75,7 @@ class ParsedField(serializers.Field[Any, Any, Any, Any]):
     def to_internal_value(self, data: Any) -> Any:
         try:
             return self.parse(data)
-        except (AttributeError, OverflowError, TypeError, ValueError):
+        except AttributeError, OverflowError, TypeError, ValueError:
             raise ValidationError(self.expected, code="invalid") from None
 
 

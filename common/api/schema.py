@@ -2,7 +2,7 @@
 
 from collections.abc import Callable, Iterator, Mapping
 from copy import deepcopy
-from typing import Any, TypeVar
+from typing import Any
 
 from drf_spectacular.utils import (
     OpenApiExample,
@@ -122,8 +122,6 @@ _WRITE_HEADERS = [
 ]
 _LOCATION_ORDER = (OpenApiParameter.PATH, OpenApiParameter.QUERY, OpenApiParameter.HEADER)
 
-_Class = TypeVar("_Class", bound=type[Any])
-
 
 def path_parameter(name: str, pattern: str, description: str, **extra: Any) -> OpenApiParameter:
     """Document a path parameter that must fully match `pattern`. `extra` is added to its schema."""
@@ -131,17 +129,17 @@ def path_parameter(name: str, pattern: str, description: str, **extra: Any) -> O
     return OpenApiParameter(name, schema, OpenApiParameter.PATH, description=description)
 
 
-def with_etag(*path: OpenApiParameter) -> Callable[[_Class], _Class]:
+def with_etag[Class: type[Any]](*path: OpenApiParameter) -> Callable[[Class], Class]:
     """Document a view's path parameters, its ETag, and the headers for conditional requests."""
 
-    def decorator(view: _Class) -> _Class:
+    def decorator(view: Class) -> Class:
         view = extend_schema(methods=["GET"], parameters=[*path, *_READ_HEADERS])(view)
         return extend_schema(methods=["POST", "PUT", "PATCH", "DELETE"], parameters=[*path, *_WRITE_HEADERS])(view)
 
     return decorator
 
 
-def with_examples(examples: Mapping[str, Any]) -> Callable[[_Class], _Class]:
+def with_examples[Class: type[Any]](examples: Mapping[str, Any]) -> Callable[[Class], Class]:
     return extend_schema_serializer(examples=[OpenApiExample(title, value) for title, value in examples.items()])
 
 

@@ -54,7 +54,7 @@ class RedisURL(NamedTuple):
         """Return the hosts or the socket path, without credentials, for use in messages."""
         return ", ".join(f"{host}:{port}" for host, port in self.hosts) or self.path
 
-    def with_password(self, password: str) -> "RedisURL":
+    def with_password(self, password: str) -> RedisURL:
         """Apply REDIS_PASSWORD, unless it is empty, or the URL of a standalone server has its own password.
 
         Compose's default does not count as one, because Compose cannot leave it out of the URL if the variable is set.

@@ -2,21 +2,18 @@
 
 import time
 from collections.abc import Iterable, Iterator
-from typing import TypeVar
 
 YIELD_INTERVAL_SECONDS = 0.005
 
-Item = TypeVar("Item")
 
-
-class YieldingList(list[Item]):
+class YieldingList[Item](list[Item]):
     """A list that is always iterated with `yield_often`, also by templates."""
 
     def __iter__(self) -> Iterator[Item]:
         return yield_often(super().__iter__())
 
 
-def yield_often(items: Iterable[Item]) -> Iterator[Item]:
+def yield_often[Item](items: Iterable[Item]) -> Iterator[Item]:
     """Iterate over the items, and pause every few milliseconds, so that gevent can switch to other requests."""
     resumed_at = time.monotonic()
     for item in items:

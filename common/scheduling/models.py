@@ -68,7 +68,7 @@ class AvailabilityQuery:
         quorum = None if self.quorum is None else min(self.quorum, len(attendees))
         return replace(self, attendees=attendees, optional_attendees=optional_attendees, quorum=quorum)
 
-    def resolve(self, window: Window) -> "ResolvedQuery":
+    def resolve(self, window: Window) -> ResolvedQuery:
         """Return the query with its final window."""
         return ResolvedQuery(**{**vars(self), "window": window})
 

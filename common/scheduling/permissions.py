@@ -27,7 +27,7 @@ class EventLinkPermission(IsAuthenticated):
             data = request.data if request.method == "POST" else request.query_params
             is_event_query = isinstance(data, Mapping) and "event" in data
         # RawPostDataException: the error page accesses the body again after parsing has failed.
-        except (APIException, WrappedAPIError, RawPostDataException):
+        except APIException, WrappedAPIError, RawPostDataException:
             if has_token:
                 raise
             return False

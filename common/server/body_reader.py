@@ -88,7 +88,7 @@ class BodyReader:
         except TimeoutError:
             detail = f"The body did not arrive within {settings.BODY_SECONDS:g} s."
             raise APIProblem(detail, "request-timeout", HTTPStatus.REQUEST_TIMEOUT) from None
-        except (OSError, ParseException):
+        except OSError, ParseException:
             raise ParseError(_INCOMPLETE_MESSAGE) from None
         if buffer.tell() < content_length:
             raise ParseError(_INCOMPLETE_MESSAGE)

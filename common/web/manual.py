@@ -65,7 +65,7 @@ def _render(file: str, index_url: str) -> tuple[str, SafeString]:
     return tokens[1].content, mark_safe(html)  # noqa: S308  the manual is part of the source
 
 
-def _rewrite_links(tokens: "list[Token]", file: str, index_url: str) -> "list[Token]":
+def _rewrite_links(tokens: list[Token], file: str, index_url: str) -> list[Token]:
     """Point the links of a paragraph to the manual. Drop images, and keep only the text of links to other files."""
     rewritten = []
     url = ""

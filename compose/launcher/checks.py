@@ -58,7 +58,7 @@ def check_redis(url: str, password: str) -> None:
             sys.exit(f"REDIS_URL: none of {address.format_address()} can be reached.")
     except InvalidRedisURLError as exc:
         sys.exit(f"REDIS_URL is not the address of a Redis: {exc}.")
-    except (ValueError, TypeError):
+    except ValueError, TypeError:
         sys.exit("REDIS_URL is not the address of a Redis: it has an unknown or malformed option.")
     except redis.RedisError as exc:
         sys.exit(f"REDIS_URL: the Redis at {address.format_address()} cannot be used: {exc}")

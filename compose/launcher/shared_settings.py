@@ -149,7 +149,7 @@ def _load_settings(external_redis_url: str) -> dict[str, str]:
     """Raise OSError if the file is unreadable, and ValueError if it is another program's."""
     try:
         text = _get_path(external_redis_url).read_text()
-    except (FileNotFoundError, NotADirectoryError, RuntimeError):  # the last: there is no home directory
+    except FileNotFoundError, NotADirectoryError, RuntimeError:  # the last: there is no home directory
         return {}
     if not text:  # after a crash, or on a full disk
         return {}

@@ -110,7 +110,7 @@ def find_series(common_time: CommonTime, criteria: Criteria) -> list[SeriesSugge
     return selected
 
 
-def _keep_best_attended(finalists: Sequence[_Finalist], evaluator: "_SeriesEvaluator", members: int) -> list[_Finalist]:
+def _keep_best_attended(finalists: Sequence[_Finalist], evaluator: _SeriesEvaluator, members: int) -> list[_Finalist]:
     """Return those series of each day that these attendees miss least, with their level of absences appended.
 
     The level is the root mean square of the share of occurrences that each attendee misses, from 0 to _ABSENCE_LEVELS.
@@ -132,7 +132,7 @@ def _keep_best_attended(finalists: Sequence[_Finalist], evaluator: "_SeriesEvalu
     ]
 
 
-def _omit_less_complete(ranked: Sequence[SeriesSuggestion], evaluator: "_SeriesEvaluator") -> list[SeriesSuggestion]:
+def _omit_less_complete(ranked: Sequence[SeriesSuggestion], evaluator: _SeriesEvaluator) -> list[SeriesSuggestion]:
     """Omit each series to which more required attendees never come than to the first."""
     counts = [evaluator.count_absences(series, evaluator.required).never_present for series in ranked]
     return [series for series, count in zip(ranked, counts, strict=True) if count <= counts[0]]

@@ -26,7 +26,7 @@ ZEROS = bytes(4096)
 HALF_COMMAND = b"*3\r\n$3\r\nSET\r\n$4\r\nha"
 
 
-def start(data: Path, *words: str, **env: str) -> "subprocess.Popen[str]":
+def start(data: Path, *words: str, **env: str) -> subprocess.Popen[str]:
     """Start `w2meet` in the folder that contains the data folder."""
     return subprocess.Popen(
         [sys.executable, "-m", "compose.launcher.cli", *words],

@@ -57,7 +57,7 @@ class Component:
 
     name: str
     properties: dict[str, list[Property]] = field(default_factory=dict)
-    components: list["Component"] = field(default_factory=list)
+    components: list[Component] = field(default_factory=list)
 
     def text(self, name: str) -> str:
         """Return the value of the first property with this name, or an empty string."""

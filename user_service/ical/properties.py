@@ -112,7 +112,7 @@ def parse_length(component: Component, start: LocalTime) -> tuple[str, timedelta
         duration = get_single(component, "DURATION")
         try:
             return "DURATION", components.parse_duration(duration.value)
-        except (ValueError, OverflowError):
+        except ValueError, OverflowError:
             raise PropertyError("DURATION", "Give a DTEND, or a DURATION such as PT3H.") from None
     if start.is_date and "DTEND" not in component.properties:
         return "DTSTART", DAY

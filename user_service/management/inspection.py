@@ -5,7 +5,7 @@ import shlex
 from argparse import ArgumentParser, ArgumentTypeError
 from collections.abc import Callable, Iterable, Sequence
 from datetime import date
-from typing import Any, NamedTuple, TypeVar
+from typing import Any, NamedTuple
 from zoneinfo import ZoneInfo
 
 from rest_framework.exceptions import ValidationError
@@ -17,8 +17,6 @@ from user_service.fields import DateField
 from user_service.pagination import PageQuerySerializer
 
 EMPTY_CELL = "-"
-
-_Item = TypeVar("_Item")
 
 
 class Section(NamedTuple):
@@ -73,12 +71,12 @@ def format_next_page(cursor: str, search: str, flags: Sequence[str] = ()) -> str
     return f"There are more: {shlex.join([*flags, *search_option, '--cursor', cursor])}"
 
 
-def select_first(items: Iterable[_Item], count: int, key: Callable[[_Item], str]) -> list[_Item]:
+def select_first[Item](items: Iterable[Item], count: int, key: Callable[[Item], str]) -> list[Item]:
     """Return the `count` items with the smallest keys, in order. Memory does not grow with the number of items.
 
     Items with the same key count as one, because a scan of Redis can return a key twice.
     """
-    selected: dict[str, _Item] = {}
+    selected: dict[str, Item] = {}
     for item in items:
         selected[key(item)] = item
         if len(selected) > 2 * count:

@@ -3,7 +3,6 @@
 import logging
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from itertools import chain
-from typing import TypeVar
 
 from common.config.optional_apps import is_enabled
 from user_service import signals
@@ -15,8 +14,6 @@ from user_service.services.sharing import remove_from_sharing_lists
 from user_service.services.users import Precondition
 from user_service.store import locks, optional_apps, tokens, users
 from user_service.store.erasure import rewrite_without_worker
-
-_Item = TypeVar("_Item")
 
 logger = logging.getLogger(__name__)
 
@@ -50,7 +47,7 @@ def get_users_to_delete(emails: Sequence[str]) -> dict[str, User | None]:
     return users_by_email
 
 
-def _track_silently(pages: Iterable[Sequence[_Item]], label: str, total: int | None = None) -> Iterator[_Item]:
+def _track_silently[Item](pages: Iterable[Sequence[Item]], label: str, total: int | None = None) -> Iterator[Item]:
     return chain.from_iterable(pages)
 
 

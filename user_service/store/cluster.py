@@ -84,7 +84,7 @@ class Cluster(RedisCluster):
     def _refresh(self) -> None:
         try:
             self.nodes_manager.initialize()
-        except (redis.RedisError, RedisClusterException):
+        except redis.RedisError, RedisClusterException:
             pass  # the next failed command triggers another attempt
         finally:
             time.sleep(MIN_REFRESH_INTERVAL_SECONDS)
@@ -125,7 +125,7 @@ class Cluster(RedisCluster):
 class ClusterConnectionFactory:
     """A CONNECTION_FACTORY for django-redis that shares one cluster client in the whole process."""
 
-    _clusters: dict[str, "Future[Cluster]"] = {}
+    _clusters: dict[str, Future[Cluster]] = {}
     _lock = threading.Lock()
 
     def __init__(self, options: dict[str, Any]) -> None:
@@ -148,7 +148,7 @@ class ClusterConnectionFactory:
     def disconnect(self, connection: Cluster) -> None:
         """Do nothing, because the client is shared."""
 
-    def _discover_nodes(self, future: "Future[Cluster]") -> None:
+    def _discover_nodes(self, future: Future[Cluster]) -> None:
         try:
             cluster = Cluster(
                 startup_nodes=[ClusterNode(host, port) for host, port in self.options["NODES"]],

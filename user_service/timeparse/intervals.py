@@ -19,7 +19,7 @@ class _Hours(NamedTuple):
     range: Range | None
     group: Group
 
-    def overlaps(self, other: "_Hours") -> bool:
+    def overlaps(self, other: _Hours) -> bool:
         """A day off overlaps all hours."""
         if self.range and other.range:
             return self.range.start < other.range.end and other.range.start < self.range.end

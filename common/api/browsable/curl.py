@@ -25,7 +25,7 @@ MAX_INLINE_BODY_BYTES = 10_000
 _JSON_MEDIA_TYPE = "application/json"
 
 
-def build_curl_command(request: Request, view: "ServiceView", status: int) -> str:
+def build_curl_command(request: Request, view: ServiceView, status: int) -> str:
     """Return a command that repeats the request. A form becomes JSON, because only browsers may send forms."""
     words = _build_start(str(request.method), _build_url(request))
     if status == HTTPStatus.UNAUTHORIZED:
@@ -40,7 +40,7 @@ def build_curl_command(request: Request, view: "ServiceView", status: int) -> st
     return shlex.join(words)
 
 
-def build_example_command(request: Request, view: "ServiceView", method: str, body: Mapping[str, Any] | None) -> str:
+def build_example_command(request: Request, view: ServiceView, method: str, body: Mapping[str, Any] | None) -> str:
     """Return a command for a method that the page cannot send. If its `body` is unknown, it refers to a file."""
     words = _build_start(method, request.build_absolute_uri(escape_uri_path(request.path)))
     words += _build_auth_options(view.missing_credential)
@@ -83,7 +83,7 @@ def _build_url(request: Request) -> str:
     return add_query(url, query)
 
 
-def _build_body_options(request: Request, view: "ServiceView") -> list[str]:
+def _build_body_options(request: Request, view: ServiceView) -> list[str]:
     """Return the options that send the body. If it is too long or cannot be shown as JSON, they refer to a file."""
     length = get_body_length(request)
     if not length:

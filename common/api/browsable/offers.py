@@ -38,7 +38,7 @@ class Obstacle:
 class Offers:
     """Checks the methods of a view against its stored data and the caller."""
 
-    def __init__(self, view: "ServiceView", request: Request, response: Response) -> None:
+    def __init__(self, view: ServiceView, request: Request, response: Response) -> None:
         self._view = view
         self._request = request
         self._status = response.status_code

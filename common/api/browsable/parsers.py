@@ -54,7 +54,7 @@ def build_form_limit_error(exc: Exception) -> APIException:
     return InvalidRequest(f"A form or a query string can have at most {settings.DATA_UPLOAD_MAX_NUMBER_FIELDS} fields.")
 
 
-def get_body(request: Request, view: "ServiceView") -> dict[str, Any] | list[Any] | None:
+def get_body(request: Request, view: ServiceView) -> dict[str, Any] | list[Any] | None:
     """Return the JSON body or form of a request for a page to show, or None if there is none or it is too large."""
     if request.method not in METHODS_WITH_BODY or view.serializer_class is None:
         return None

@@ -73,7 +73,7 @@ class BrowsableAPIRenderer(renderers.BrowsableAPIRenderer):
             response["ETag"] = add_variant(etag, "html")
         return page
 
-    def _redirect_to_clean_query(self, view: "ServiceView", request: Request, response: Response) -> bool:
+    def _redirect_to_clean_query(self, view: ServiceView, request: Request, response: Response) -> bool:
         """Make the response a redirect if the query form sent empty fields or unsplit lists. Return whether it did."""
         if view.query_serializer_class is None or request.method != "GET":
             return False
@@ -84,7 +84,7 @@ class BrowsableAPIRenderer(renderers.BrowsableAPIRenderer):
         response.status_code = HTTPStatus.FOUND
         return True
 
-    def _clear_error_of_first_visit(self, view: "ServiceView", request: Request, response: Response) -> bool:
+    def _clear_error_of_first_visit(self, view: ServiceView, request: Request, response: Response) -> bool:
         """Make the status 200 if a link has led to an endpoint without GET, or to a query without its parameters.
 
         Return whether it did. The page then shows its forms instead of the error.
@@ -139,7 +139,7 @@ class BrowsableAPIRenderer(renderers.BrowsableAPIRenderer):
         }
 
     def _get_outcome_context(
-        self, body: object, view: "ServiceView", request: Request, response: Response
+        self, body: object, view: ServiceView, request: Request, response: Response
     ) -> dict[str, Any]:
         context: dict[str, Any] = {"confirmation": get_confirmation(str(request.method), response)}
         if not is_problem_document(response.data):
@@ -189,11 +189,11 @@ class BrowsableAPIRenderer(renderers.BrowsableAPIRenderer):
             return f"{content[:MAX_DISPLAYED_CHARACTERS]} ... Truncated. API clients get the full response."
         return content
 
-    def show_form_for_method(self, view: "APIView", method: str, request: Request, obj: Any) -> bool:
+    def show_form_for_method(self, view: APIView, method: str, request: Request, obj: Any) -> bool:
         return self.offers.allows(method)
 
     def get_rendered_html_form(  # type: ignore[override]
-        self, data: Any, view: "ServiceView", method: str, request: Request
+        self, data: Any, view: ServiceView, method: str, request: Request
     ) -> Any:
         """Return the HTMLForm of a method with a body, or else whether to show the method's button."""
         if method not in METHODS_WITH_BODY:
@@ -214,7 +214,7 @@ class BrowsableAPIRenderer(renderers.BrowsableAPIRenderer):
         return None if stored_body is None else build_edit_form(serializer_class.shared(), stored_body)
 
     def get_raw_data_form(  # type: ignore[override]
-        self, data: Any, view: "ServiceView", method: str, request: Request
+        self, data: Any, view: ServiceView, method: str, request: Request
     ) -> Form | None:
         """Return the JSON form, prefilled with the submitted body, the stored values, a query, or an example."""
         form = super().get_raw_data_form(data, view, method, request)
@@ -236,5 +236,5 @@ class BrowsableAPIRenderer(renderers.BrowsableAPIRenderer):
         return form
 
 
-def _unpack(context: RendererContext) -> tuple["ServiceView", Request, Response]:
+def _unpack(context: RendererContext) -> tuple[ServiceView, Request, Response]:
     return context["view"], context["request"], context["response"]

@@ -3,7 +3,7 @@
 import re
 from collections.abc import Callable, Mapping
 from http import HTTPStatus
-from typing import Any, ClassVar, TypeVar
+from typing import Any, ClassVar
 
 from django import forms
 from rest_framework.exceptions import APIException, Throttled, ValidationError
@@ -12,8 +12,6 @@ from common.api.serializers import StrictSerializer
 from common.exceptions import APIProblem, Conflict, flatten_errors
 from common.web.i18n import translate_message
 from common.web.views import format_exception
-
-Result = TypeVar("Result")
 
 
 class ConfirmationRequired(Conflict):
@@ -43,7 +41,7 @@ class SerializerForm(forms.Form):
         if self.serializer_class:
             self.cleaned_data = self.validate_with(self.serializer_class, self.cleaned_data)
 
-    def save(self, action: Callable[[], Result]) -> Result | None:
+    def save[Result](self, action: Callable[[], Result]) -> Result | None:
         """Call `action` if the form is valid, and return its result.
 
         Return None if the form is invalid or `action` raises an API error. The form then has the errors, or a

@@ -5,7 +5,6 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 from threading import Barrier
-from typing import TypeVar
 
 
 @contextmanager
@@ -22,10 +21,7 @@ def run_in_threads(work: Iterable[Callable[[], object]], stop: threading.Event) 
             thread.join()
 
 
-R = TypeVar("R")
-
-
-def call_concurrently(calls: Sequence[Callable[[], R]]) -> list[R]:
+def call_concurrently[R](calls: Sequence[Callable[[], R]]) -> list[R]:
     """Call the functions at the same time, each in a thread, and return their results."""
     start = Barrier(len(calls))
 

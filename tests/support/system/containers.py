@@ -32,7 +32,7 @@ def get_unavailable_reason() -> str | None:
     return None
 
 
-def docker(*words: str, check: bool = True) -> "subprocess.CompletedProcess[str]":
+def docker(*words: str, check: bool = True) -> subprocess.CompletedProcess[str]:
     """Run `docker`. Fail the test with its output if it fails."""
     return _run(["docker", *words], None, check=check)
 
@@ -47,7 +47,7 @@ class Compose:
         self.urls = {name: f"http://{HOST}:{self.ports[env_name(name, 'PORT')]}" for name in SERVICES}
         self.users, self.availability, self.suggestions = self.urls.values()
 
-    def __call__(self, *words: str, check: bool = True) -> "subprocess.CompletedProcess[str]":
+    def __call__(self, *words: str, check: bool = True) -> subprocess.CompletedProcess[str]:
         """Run `docker compose` without the settings in compose/.env."""
         own = ["--project-name", self.project, "--file", str(FILE), "--env-file", os.devnull]
         return _run(["docker", "compose", *own, *words], self.env, check=check)
@@ -118,7 +118,7 @@ class Compose:
         return [object_id for kind in kinds for object_id in docker(*kind, "--quiet", "--filter", label).stdout.split()]
 
 
-def _run(command: list[str], env: dict[str, str] | None, *, check: bool) -> "subprocess.CompletedProcess[str]":
+def _run(command: list[str], env: dict[str, str] | None, *, check: bool) -> subprocess.CompletedProcess[str]:
     result = subprocess.run(command, env=env, capture_output=True, text=True, check=False, timeout=TIMEOUT_SECONDS)
     assert result.returncode == 0 or not check, f"{command} failed:\n{result.stdout}\n{result.stderr}"
     return result

@@ -26,7 +26,7 @@ def _connect(connection: http.client.HTTPConnection) -> bool:
     """Open a connection, and return whether the port is open."""
     try:
         connection.connect()
-    except (ConnectionRefusedError, ConnectionResetError):
+    except ConnectionRefusedError, ConnectionResetError:
         return False
     return True
 
@@ -48,7 +48,7 @@ class Clients:
         self._over = threading.Event()
 
     @contextmanager
-    def running(self, count: int) -> Iterator["Clients"]:
+    def running(self, count: int) -> Iterator[Clients]:
         """Run `count` clients until the context ends."""
         with run_in_threads([partial(self._send, f"c{number}") for number in range(count)], self._over):
             yield self

@@ -172,7 +172,7 @@ class Redis(Server):
             [redis_server.find_redis_server(self.folder), str(config.COMPOSE_DIR / "redis.conf"), *bind_args, *options]
         )
 
-    def client(self) -> "redis.Redis":
+    def client(self) -> redis.Redis:
         """Return a client of this Redis."""
         return redis.Redis(port=self.port)
 

@@ -325,7 +325,7 @@ REPEATED = available("20301220T2300", "20301221T0100", "RRULE:FREQ=DAILY;BYDAY=F
 def test_broken_overrides_raise_an_expected_error(calendar: bytes) -> None:
     try:
         parsed = parse_availability(calendar)
-    except (ParseError, ValidationError):
+    except ParseError, ValidationError:
         return
     assert week.NEVER <= parsed.week <= ALWAYS
     assert all(0 <= bitmask < 1 << 96 for bitmask in parsed.overrides.values())

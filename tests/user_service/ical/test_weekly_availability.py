@@ -491,7 +491,7 @@ def test_endless_time_zone_definition_is_not_evaluated(put: Callable[..., Any]) 
 def test_broken_calendar_raises_an_expected_error(calendar: bytes) -> None:
     try:
         parsed = parse_availability(calendar)
-    except (ParseError, ValidationError):
+    except ParseError, ValidationError:
         return
     assert week.NEVER <= parsed.week <= ALWAYS
     assert parsed.timezone is None or parsed.timezone in timezones.get_timezone_names()

@@ -10,10 +10,10 @@ from common.domain.window import Window
 from user_service.contrib.bookings.models import ListedBooking, ListedMeeting
 from user_service.contrib.bookings.serializers import BookingPageSerializer, MeetingPageSerializer
 from user_service.contrib.meetings.services.agenda import PositionedMeeting
-from user_service.pagination import KeysetPagination, T
+from user_service.pagination import KeysetPagination
 
 
-class WindowPagination(KeysetPagination[T]):
+class WindowPagination[T](KeysetPagination[T]):
     """Items that are ordered by their first meeting in a window."""
 
     def __init__(self, window: Window, limit: int, cursor: str) -> None:

@@ -22,7 +22,7 @@ class Shift(NamedTuple):
     is_off: bool = False
     next_day_end: int = 0  # of a night, which does not contradict a day off after it
 
-    def contradicts(self, other: "Shift") -> bool:
+    def contradicts(self, other: Shift) -> bool:
         return self != other and self.day == other.day and self.start < other.end and other.start < self.end
 
     def __str__(self) -> str:

@@ -56,7 +56,7 @@ def decrypt(ciphertext: str, calendar: Calendar, user: User) -> Any:
     """Reverse `encrypt`. Raise DecryptionError if no key matches or the value belongs to another calendar."""
     try:
         payload = orjson.loads(get_fernet().decrypt(ciphertext.encode()))
-    except (InvalidToken, ValueError):  # ValueError: there is no key
+    except InvalidToken, ValueError:  # ValueError: there is no key
         raise DecryptionError from None
     value = payload.pop("secret")
     if payload != _build_associated_data(calendar, user):

@@ -90,6 +90,6 @@ def _parse_exported_boundary(value: Any) -> pushed.Boundary | None:
         return value if 0 <= value <= LAST_MINUTE else None
     try:
         day = parse_date_or_datetime(value)
-    except (TypeError, ValueError):
+    except TypeError, ValueError:
         return None
     return day if value == day.isoformat() and not isinstance(day, datetime) else None

@@ -29,7 +29,7 @@ class EventAuthentication(authentication.BearerAuthentication):
             if is_key(token):
                 return None, token
             return authenticate_token(token), token
-        except (AuthenticationFailed, PermissionDenied):
+        except AuthenticationFailed, PermissionDenied:
             if authentication.AUTH_HEADER in request.headers:
                 raise
             return None  # browsers keep sending the cookie of an expired session

@@ -2,17 +2,14 @@
 
 from collections.abc import Callable
 from dataclasses import replace
-from typing import TypeVar
 
 from common.clock import current_minute
 from common.domain.timezones import get_day_bounds, get_timezone, to_local
 from user_service.contrib.meetings.models import Event, Slot, move_slot, round_to_day
 from user_service.contrib.notifications.models import Invitation, MeetingDetails, NotificationKey
 
-_Logged = TypeVar("_Logged", Invitation, MeetingDetails)
 
-
-def apply_shifts(logged: _Logged, key: NotificationKey, event: Event) -> _Logged:
+def apply_shifts[Logged: (Invitation, MeetingDetails)](logged: Logged, key: NotificationKey, event: Event) -> Logged:
     """Return a calendar entry with the instants that its local times have now."""
     new_starts = {old: new for old, new, first_day in event.shifts if str(first_day or "") == key.detail}
     if new_starts.keys().isdisjoint(logged.starts):
@@ -40,7 +37,7 @@ def localize_days(invitation: Invitation, event: Event) -> Invitation:
         return invitation
     old_tz = get_timezone(invitation.all_day_timezone)
 
-    def localize(logged: _Logged) -> _Logged:
+    def localize[Logged: (Invitation, MeetingDetails)](logged: Logged) -> Logged:
         if (logged.start, logged.end) != round_to_day(logged.start, old_tz):
             return logged
         moved = _move(logged, lambda start: get_day_bounds(to_local(start, old_tz).date(), event.tz))
@@ -50,7 +47,7 @@ def localize_days(invitation: Invitation, event: Event) -> Invitation:
     return replace(localize(invitation), all_day_timezone=event.timezone, previous_details=previous_details)
 
 
-def _move(logged: _Logged, get_slot: Callable[[int], Slot]) -> _Logged:
+def _move[Logged: (Invitation, MeetingDetails)](logged: Logged, get_slot: Callable[[int], Slot]) -> Logged:
     start, end = get_slot(logged.start)
     starts = tuple(get_slot(old_start)[0] for old_start in logged.starts)
     recurrence = logged.recurrence._replace(starts=starts) if logged.recurrence else None

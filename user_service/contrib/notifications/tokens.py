@@ -91,7 +91,7 @@ def _encrypt(scope: str, *values: str | int) -> str:
 def _decrypt(scope: str, token: str) -> list[Any]:
     try:
         token_scope, *values = orjson.loads(get_fernet().decrypt(_pad(token)))
-    except (InvalidToken, ValueError):
+    except InvalidToken, ValueError:
         raise UnknownEvent from None
     if token_scope != scope:
         raise UnknownEvent

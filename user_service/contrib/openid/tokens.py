@@ -46,7 +46,7 @@ def verify_access_token(token: str) -> Claims:
         claims = build_claims(payload, token, settings.OIDC_AUDIENCE, _parse_scopes(payload))
         return replace(claims, expires_at=datetime.fromtimestamp(int(payload["exp"]) + LEEWAY_SECONDS, UTC))
     # PyJWT raises the built-in ones for unknown keys, numbers sent as strings, and invalid base64, UTF-8 or JSON.
-    except (jwt.PyJWTError, KeyError, TypeError, ValueError, RecursionError):
+    except jwt.PyJWTError, KeyError, TypeError, ValueError, RecursionError:
         raise AuthenticationFailed(gettext("This token is not valid.")) from None
 
 
@@ -133,7 +133,7 @@ def _decode(token: str, audience: str, refresh_keys: Callable[[], object]) -> di
     key_id = jwt.get_unverified_header(token).get("kid", "")
     try:
         return _decode_with_cached_keys(token, key_id, audience)
-    except (KeyError, jwt.InvalidSignatureError, jwt.InvalidAlgorithmError):
+    except KeyError, jwt.InvalidSignatureError, jwt.InvalidAlgorithmError:
         refresh_keys()  # the provider may have rotated its key, even under the same id
         return _decode_with_cached_keys(token, key_id, audience)
 

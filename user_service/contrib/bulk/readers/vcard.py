@@ -44,7 +44,7 @@ class Property(NamedTuple):
             elif "QUOTED-PRINTABLE" in self.parameters.upper():
                 content = quopri.decodestring(content)
             return content.decode(charset[1] if charset else "utf-8", "surrogateescape")
-        except (LookupError, ValueError):
+        except LookupError, ValueError:
             return self.raw_value
 
     @property

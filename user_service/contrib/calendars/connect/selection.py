@@ -130,7 +130,7 @@ def get_selection_to_keep(email: str, name: str, credentials: CalendarCredential
         url, _ = http.normalize_url(credentials["url"])
         selection = stored.get("calendars", [])
         homes = {posixpath.dirname(normalize_path(selected_url)) for selected_url in selection}
-    except (UnknownCalendar, SyncError, ValueError):  # a PUT can select a malformed URL
+    except UnknownCalendar, SyncError, ValueError:  # a PUT can select a malformed URL
         return []
     is_one_calendar = posixpath.dirname(normalize_path(url)) in homes
     is_same_host = urlsplit(url).hostname == calendar.host

@@ -35,7 +35,7 @@ class SyncError(Exception):
         return class_name, self.reason, self.retry_after
 
     @staticmethod
-    def deserialize(class_name: str, reason: str, retry_after: int) -> "SyncError":
+    def deserialize(class_name: str, reason: str, retry_after: int) -> SyncError:
         return _ERROR_CLASSES[class_name](reason, retry_after=retry_after)
 
 

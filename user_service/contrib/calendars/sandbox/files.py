@@ -143,7 +143,7 @@ def extract_files(content: bytes) -> list[bytes]:
     try:
         with ZipFile(BytesIO(content)) as archive:
             files = _read_archive(archive)
-    except (BadZipFile, EOFError, NotImplementedError, OSError, zlib.error):
+    except BadZipFile, EOFError, NotImplementedError, OSError, zlib.error:
         raise CalendarError("The ZIP file is damaged.") from None
     if not files:
         raise CalendarError("The ZIP file contains no .ics file.")

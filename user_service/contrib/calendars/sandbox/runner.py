@@ -75,7 +75,7 @@ def run_in_sandbox(
             watchdog.start()
             sender.close()
             error, value, files = _receive_result(receiver)
-    except (EOFError, LookupError, OSError, TypeError, ValueError):  # it died, or its result is invalid or too large
+    except EOFError, LookupError, OSError, TypeError, ValueError:  # it died, or its result is invalid or too large
         if process.pid:
             process.join(GRACE_SECONDS)
         if interruption and process.exitcode in _INTERRUPTED_EXIT_CODES:

@@ -128,7 +128,7 @@ class TimeZoneResolver:
         if vtimezone := self._vtimezones.get(tzid):
             try:
                 return _ResolvedZone(_parse_vtimezone(serialize(vtimezone)), is_exact=True)
-            except (ArithmeticError, AttributeError, LookupError, TypeError, ValueError):  # icalendar raises all these
+            except ArithmeticError, AttributeError, LookupError, TypeError, ValueError:  # icalendar raises all these
                 with suppress(ValueError):
                     tzid = resolve_timezone(tzid)
         if tzid in timezones.get_timezone_names() - timezones.FIXED_OFFSET_NAMES.keys():

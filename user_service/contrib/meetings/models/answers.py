@@ -51,7 +51,7 @@ class Week:
     def timezone(self) -> str:
         return self.seen.timezone
 
-    def has_same_hours(self, other: "Answer") -> bool:
+    def has_same_hours(self, other: Answer) -> bool:
         return isinstance(other, Week) and (self.owner.email, self.seen) == (other.owner.email, other.seen)
 
 
@@ -76,7 +76,7 @@ class Marks:
     offered: LocalHours | None = None
     declined: Hours = field(default_factory=dict)
 
-    def has_same_hours(self, other: "Answer") -> bool:
+    def has_same_hours(self, other: Answer) -> bool:
         get_hours = attrgetter("hours", "if_needed", "timezone")
         return isinstance(other, Marks) and get_hours(self) == get_hours(other)
 

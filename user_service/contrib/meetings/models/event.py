@@ -79,7 +79,7 @@ class Series(NamedTuple):
     moved: tuple[MovedDate, ...] = ()
 
     @property
-    def rule(self) -> "Series":
+    def rule(self) -> Series:
         """The series without its exceptions."""
         return Series(self.repeat, self.until)
 

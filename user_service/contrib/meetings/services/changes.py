@@ -86,7 +86,7 @@ def change_meeting(  # noqa: PLR0913
             if held_slots := _get_slots_by_email(new, free):
                 return hold_reservations(event_id, held_slots, partial(find_absent, old, new, free), commit)
             return _sync(commit())
-        except (LeaseLost, ReservationConflict):
+        except LeaseLost, ReservationConflict:
             time.sleep(random.uniform(0, MAX_BACKOFF_SECONDS))  # noqa: S311
     raise TooManyEventChanges
 

@@ -10,7 +10,7 @@ import time
 from collections.abc import Callable, Collection, Iterator, Mapping
 from dataclasses import dataclass, field, replace
 from functools import partial
-from typing import Any, TypeVar, cast
+from typing import Any, cast
 
 from django.conf import settings
 from django.utils import timezone
@@ -30,8 +30,6 @@ from user_service.store.connection import Transaction
 
 # Users who are being deleted, by email. None stands for an email whose user has already been deleted.
 DeletedUsers = Mapping[str, User | None]
-
-_Value = TypeVar("_Value")
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -286,7 +284,7 @@ def _update_origin(event: Event, new_names: Mapping[str, str], change: UserChang
     return event.with_required_names(new_names[name] for name in event.required_names if name in new_names).origin
 
 
-def _replace_keys(values: Mapping[str, _Value], replacements: Mapping[str, str | None]) -> dict[str, _Value]:
+def _replace_keys[Value](values: Mapping[str, Value], replacements: Mapping[str, str | None]) -> dict[str, Value]:
     return {new_key: value for key, value in values.items() if (new_key := replacements.get(key, key))}
 
 

@@ -175,7 +175,7 @@ def save_local_times(event_ids: Sequence[str]) -> list[str]:
         try:
             event = decode_event(event_id, raw)
             completed = add_local_times(event, raw)
-        except (LookupError, TypeError, ValueError):  # one damaged record must not stop the others
+        except LookupError, TypeError, ValueError:  # one damaged record must not stop the others
             logger.exception("Could not read %s.", identify_event_id(event_id))
             continue
         if event.has_unsaved_shift:

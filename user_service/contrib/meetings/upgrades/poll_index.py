@@ -22,7 +22,7 @@ def index_responses(should_continue: Callable[[], bool], **kwargs: Any) -> None:
         for event_id in store.find_containing(event_ids, _OWNER_KEYS):
             try:
                 aggregate = store.get_or_none(event_id)
-            except (LookupError, TypeError, ValueError):  # one damaged record must not stop the others
+            except LookupError, TypeError, ValueError:  # one damaged record must not stop the others
                 logger.exception("Could not read %s.", identify_event_id(event_id))
                 continue
             if aggregate and aggregate.event.rules.takes_responses:

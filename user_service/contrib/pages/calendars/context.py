@@ -110,7 +110,7 @@ def get_sync_notice(email: str) -> SyncNotice | None:
         status = decode_sync_status(user.sync_status, now, now + 1)
         is_blocking = bool(status and status.gap)
         is_needed = is_blocking or bool(get_calendars_with_errors(user))
-    except (ServiceUnavailable, UnknownUser):  # the page with the notice still has to show the visitor's input
+    except ServiceUnavailable, UnknownUser:  # the page with the notice still has to show the visitor's input
         return None
     return SyncNotice(calendars_path(email), is_blocking) if is_needed else None
 

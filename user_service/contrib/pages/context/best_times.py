@@ -84,5 +84,5 @@ def _parse_day(text: str, tz: ZoneInfo) -> Interval | None:
     """Return the bounds of the date in a field, or None if it has none. Later years count as the last possible day."""
     try:
         return get_day_bounds(min(date.fromisoformat(text), date(LAST_YEAR, 12, 31)), tz)
-    except (ValueError, OverflowError):
+    except ValueError, OverflowError:
         return None

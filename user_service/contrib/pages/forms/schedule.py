@@ -86,7 +86,7 @@ def _get_unseen_names(data: QueryDict, aggregate: EventAggregate) -> list[str]:
 def _parse_absences(text: str) -> dict[str, set[date]]:
     try:
         return {name: set(map(date.fromisoformat, days)) for name, days in json.loads(text).items()}
-    except (AttributeError, RecursionError, TypeError, ValueError):
+    except AttributeError, RecursionError, TypeError, ValueError:
         raise InvalidRequest(gettext("Choose a day and a time.")) from None
 
 

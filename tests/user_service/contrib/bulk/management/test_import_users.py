@@ -315,7 +315,7 @@ def test_unreachable_redis_is_an_error() -> None:
 
 
 @contextmanager
-def running_import(users: int) -> Iterator["subprocess.Popen[str]"]:
+def running_import(users: int) -> Iterator[subprocess.Popen[str]]:
     """Run the command while it waits for more input after these users."""
     with subprocess.Popen(
         command("user_service", "import_users", "-"),

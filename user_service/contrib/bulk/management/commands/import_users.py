@@ -100,7 +100,7 @@ class Command(ServiceCommand):
         except UnicodeError:
             self._print_summary()
             raise CommandError(f"The file is not {options['encoding'] or 'Unicode'}. {ENCODING_REMEDY}") from None
-        except (APIException, KeyboardInterrupt):
+        except APIException, KeyboardInterrupt:
             self._print_summary()  # of the rows that were imported until then
             raise
         self._print_summary()

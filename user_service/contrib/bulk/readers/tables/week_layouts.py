@@ -66,7 +66,7 @@ class WeekLayout:
 
         return [can_parse(is_split, cells) for cells in column.sample if is_range(cells[column.index])]
 
-    def extends(self, other: "WeekLayout", breaks: set[Column]) -> bool:
+    def extends(self, other: WeekLayout, breaks: set[Column]) -> bool:
         """Return whether this layout adds hours to the other with `breaks`. A few bad rows do not matter."""
         added = [column for column in self.columns if column in breaks]
         if not set(other.columns) <= set(self.columns) or any(any(other.find_splits(column)) for column in added):

@@ -162,6 +162,6 @@ def parse_retry_after(headers: Mapping[str, str]) -> int:
     try:
         is_number = re.fullmatch(r"\d+(\.\d+)?", value, re.ASCII)
         seconds = float(value) if is_number else parsedate_to_datetime(value).timestamp() - time.time()
-    except (OverflowError, ValueError):
+    except OverflowError, ValueError:
         return 0
     return math.ceil(min(max(seconds, 0), MAX_RETRY_AFTER))

@@ -297,7 +297,7 @@ class Fetcher:
         except requests.Timeout as exc:
             error_class = HostUnreachable if isinstance(exc, requests.ConnectTimeout) else NoResponse
             raise error_class(f"{host} does not answer in time.") from None
-        except (requests.exceptions.InvalidURL, requests.exceptions.InvalidSchema, UnicodeError):
+        except requests.exceptions.InvalidURL, requests.exceptions.InvalidSchema, UnicodeError:
             raise UserActionRequired(INVALID_URL) from None
         except (requests.RequestException, HTTPError) as exc:
             error_class = ConnectionDropped if isinstance(exc, requests.ConnectionError) else NoResponse

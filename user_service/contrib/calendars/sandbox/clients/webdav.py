@@ -64,7 +64,7 @@ def parse_multistatus(response: FetchResponse) -> list[Resource]:
     try:
         parser.feed(response.content)
         root = parser.close()
-    except (ParseError, ValueError, LookupError):  # LookupError: unknown encoding
+    except ParseError, ValueError, LookupError:  # LookupError: unknown encoding
         raise RetryableSyncError(not_caldav) from None
     if response.status != HTTPStatus.MULTI_STATUS or root.tag != f"{DAV}multistatus":
         raise RetryableSyncError(not_caldav)
