@@ -15,7 +15,7 @@ from typing import NamedTuple
 
 from compose.launcher import conda_forge
 
-# Minor versions of Python 3. The wheels of orjson for 3.15 need glibc 2.39, which Debian 12, for one, lacks.
+# The minor version of Python 3. The wheels of orjson for 3.15 need glibc 2.39, which Debian 12, for one, lacks.
 SUPPORTED = 14  # as in .python-version
 SUPPORTED_TEXT = f"Python 3.{SUPPORTED}"
 OLDEST_INSTALLER = 9  # see the group `installer` in pyproject.toml
@@ -111,7 +111,7 @@ def download_python() -> Python:
     create_venv(own)  # for its pip, which the system may lack
     print(f"Found no {SUPPORTED_TEXT}. Downloading it from conda-forge into .venv.", flush=True)
     # Python has its folder built in, so it is installed in place. An earlier one may be incomplete, or have been moved.
-    prefix = DOWNLOADS / "python"
+    prefix = DOWNLOADS / f"python3.{SUPPORTED}"  # an older download may be running this script
     shutil.rmtree(prefix, ignore_errors=True)
     try:
         conda_forge.install(f"python=3.{SUPPORTED}", prefix, VENV_PYTHON)

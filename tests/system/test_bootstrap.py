@@ -133,13 +133,26 @@ def test_python_is_downloaded_into_the_checkout_if_none_is_supported(machine, mi
 
 
 @pytest.mark.extended
+def test_python_that_an_earlier_release_has_downloaded_is_replaced(machine):
+    prefix = machine.venv / "conda-forge" / "python"
+    machine.venv.mkdir()
+    conda_forge.install("python=3.13", prefix, sys.executable)
+    subprocess.run([prefix / "bin" / "python3", "-m", "venv", "--without-pip", machine.venv], check=True)
+    (machine.venv / "created-by-make").touch()
+
+    machine.make(".venv/run")
+
+    assert machine.evaluate("sys.version_info.minor") == str(SUPPORTED)
+
+
+@pytest.mark.extended
 def test_failed_and_interrupted_downloads_do_not_break_two_commands_at_once(machine):
     machine.add_program("python3", get_python(TOO_NEW))
     output = machine.make("run", succeeds=False, **OFFLINE)
     assert "check your network, or install Python 3." in output[-1]
 
     with machine.start_make("run") as make:
-        eventually((machine.venv / "conda-forge" / "python" / "lib").exists, "a part of the download", seconds=300)
+        eventually((machine.venv / "conda-forge" / f"python3.{SUPPORTED}" / "lib").exists, "a part of the download", seconds=300)
         assert make.stop(signal.SIGINT) != 0
         assert "Traceback" not in make.log
 

@@ -225,7 +225,7 @@ class System(Server):
 
     def __init__(self, **env: str) -> None:
         names = [config.env_name(name, "PORT") for name in (*config.SERVICES, config.REDIS)]
-        # Make must not replace the .venv that runs the tests, as it would for Python 3.11 on an emulated Mac.
+        # Make must not replace the .venv that runs the tests.
         command = ["make", "--assume-old=.venv/run", "run"]
         super().__init__(command, {name: str(free_port()) for name in names} | env)
         if "REDIS_URL" not in env:
