@@ -7,6 +7,7 @@ from typing import Any
 
 import gevent
 from django.conf import settings
+from django.utils.http import MAX_HEADER_LENGTH
 from gunicorn.http.body import ChunkedReader
 from gunicorn.http.errors import ParseException
 from rest_framework.exceptions import APIException, ParseError
@@ -41,6 +42,9 @@ class BodyReader:
         self._bytes_in_flight = 0
 
     def __call__(self, environ: Environ, start_response: Callable[..., Any]) -> Iterable[bytes]:
+        for name in ("CONTENT_TYPE", "HTTP_ACCEPT"):
+            if name in environ:  # Django would raise for a longer one, where no handler can respond
+                environ[name] = environ[name][:MAX_HEADER_LENGTH]
         if content_type := environ.setdefault("CONTENT_TYPE", ""):
             environ["CONTENT_TYPE"] = _remove_charset(content_type)
         if "HTTP_TRANSFER_ENCODING" not in environ and not environ.get("CONTENT_LENGTH"):

@@ -56,6 +56,14 @@ def test_unusual_headers_never_cause_a_server_error(server: Service, name: str) 
             assert fetch_status(server, method, path, header) < 500, (method, path, header[:60])
 
 
+@pytest.mark.parametrize("name", ["Accept", "Content-Type"])
+@pytest.mark.parametrize(("path", "status"), [("/users", 200), ("/nothing", 404)])
+def test_media_type_may_be_longer_than_django_parses(server: Service, name: str, path: str, status: int) -> None:
+    header = f"{name}: application/json; a={'x' * 15_000}".encode()
+
+    assert fetch_status(server, "GET", path, header) in (status, 406)
+
+
 @pytest.mark.parametrize("encoding", ["gzip", "deflate, gzip", "x", "\xff", "identity, gzip"])
 def test_compressed_bodies_return_415(server: Service, encoding: str) -> None:
     response = requests.post(
