@@ -79,8 +79,8 @@ class ProviderClient:
                 metadata = fetch_json_object(f"{self.issuer.rstrip('/')}{DISCOVERY_PATH}", DISCOVERY_TIMEOUT_SECONDS)
                 validate_metadata(metadata, self.issuer)
                 keys = PyJWKSet.from_dict(fetch_json_object(metadata["jwks_uri"], DISCOVERY_TIMEOUT_SECONDS))
-            # PyJWT raises the built-in ones for key members of the wrong type, and for the algorithm "none".
-            except (requests.RequestException, jwt.PyJWTError, TypeError, ValueError, NotImplementedError) as exc:
+            # PyJWT raises the built-in ones for key members of the wrong type.
+            except (requests.RequestException, jwt.PyJWTError, TypeError, ValueError) as exc:
                 self._is_misconfigured = not is_outage(exc)
                 raise ServiceUnavailable(f"Cannot fetch the keys of the OpenID provider: {exc}") from None
         self._metadata, self._keys, self._last_success = metadata, keys, time.time()
