@@ -152,7 +152,7 @@ def test_failed_and_interrupted_downloads_do_not_break_two_commands_at_once(mach
     assert "check your network, or install Python 3." in output[-1]
 
     with machine.start_make("run") as make:
-        eventually((machine.venv / "conda-forge" / f"python3.{SUPPORTED}" / "lib").exists, "a part of the download", seconds=300)
+        eventually(lambda: any(machine.venv.glob("conda-forge/python*/lib")), "a part of the download", seconds=300)
         assert make.stop(signal.SIGINT) != 0
         assert "Traceback" not in make.log
 

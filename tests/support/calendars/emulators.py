@@ -53,8 +53,9 @@ class Emulate(Server):
     """Vercel's emulate: the consent and the tokens of Google and Microsoft, and busy times of Google."""
 
     def __init__(self) -> None:
-        npm = ["npm", "install", "--ignore-scripts", "--no-audit", "--no-fund", "emulate@1.0.2"]
-        root = install("emulate-1.0.2", npm)
+        # The versions from 1.0 on are those of an older, unrelated package of this name.
+        npm = ["npm", "install", "--ignore-scripts", "--no-audit", "--no-fund", "emulate@0.12.2"]
+        root = install("emulate-0.12.2", npm)
         self._folder = tempfile.TemporaryDirectory(prefix="w2meet-test-")
         seed = Path(self._folder.name, "seed.yaml")
         seed.write_text(yaml.safe_dump({kind: self._describe(kind) for kind in ("google", "microsoft")}))

@@ -72,7 +72,7 @@ const booked = await book({
   body: { title: "Interview", attendees, start: "2030-01-07T08:00:00Z", end: "2030-01-07T09:00:00Z" },
 });
 console.log(booked.data?.title);
-console.log((await cancelBooking(interview)).response.status);
+console.log((await cancelBooking(interview)).response?.status);
 await deleteUser(ann);
 
 const refused = await common({ query });
