@@ -208,4 +208,7 @@ def handler500(request: HttpRequest) -> HttpResponse:
 
 
 def _prefers_html(request: HttpRequest) -> bool:
-    return request.get_preferred_type([JSONRenderer.media_type, HTML_MEDIA_TYPE]) == HTML_MEDIA_TYPE
+    try:
+        return request.get_preferred_type([JSONRenderer.media_type, HTML_MEDIA_TYPE]) == HTML_MEDIA_TYPE
+    except ValueError:  # the header is too long, or has a parameter in an unknown encoding
+        return False

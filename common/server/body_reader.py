@@ -7,7 +7,7 @@ from typing import Any
 
 import gevent
 from django.conf import settings
-from django.utils.http import MAX_HEADER_LENGTH
+from django.utils.http import parse_header_parameters
 from gunicorn.http.body import ChunkedReader
 from gunicorn.http.errors import ParseException
 from rest_framework.exceptions import APIException, ParseError
@@ -42,11 +42,8 @@ class BodyReader:
         self._bytes_in_flight = 0
 
     def __call__(self, environ: Environ, start_response: Callable[..., Any]) -> Iterable[bytes]:
-        for name in ("CONTENT_TYPE", "HTTP_ACCEPT"):
-            if name in environ:  # Django would raise for a longer one, where no handler can respond
-                environ[name] = environ[name][:MAX_HEADER_LENGTH]
         if content_type := environ.setdefault("CONTENT_TYPE", ""):
-            environ["CONTENT_TYPE"] = _remove_charset(content_type)
+            environ["CONTENT_TYPE"] = _clean_content_type(content_type)
         if "HTTP_TRANSFER_ENCODING" not in environ and not environ.get("CONTENT_LENGTH"):
             return self._application(environ, start_response)
         with io.BytesIO() as buffer:
@@ -105,9 +102,14 @@ def _yield_between_chunks(stream: object) -> None:
         reader.parser = yield_often(reader.parser)
 
 
-def _remove_charset(content_type: str) -> str:
+def _clean_content_type(content_type: str) -> str:
     # All bodies must be UTF-8 (RFC 8259, section 8.1), but Django would accept any codec.
-    return ";".join(part for part in content_type.split(";") if not part.strip().lower().startswith("charset"))
+    cleaned = ";".join(part for part in content_type.split(";") if not part.strip().lower().startswith("charset"))
+    try:
+        parse_header_parameters(cleaned)
+    except ValueError:  # Django would raise this before any middleware could respond
+        return "application/octet-stream"
+    return cleaned
 
 
 def _validate_content_encoding(environ: Environ) -> None:

@@ -56,12 +56,19 @@ def test_unusual_headers_never_cause_a_server_error(server: Service, name: str) 
             assert fetch_status(server, method, path, header) < 500, (method, path, header[:60])
 
 
-@pytest.mark.parametrize("name", ["Accept", "Content-Type"])
-@pytest.mark.parametrize(("path", "status"), [("/users", 200), ("/nothing", 404)])
-def test_media_type_may_be_longer_than_django_parses(server: Service, name: str, path: str, status: int) -> None:
-    header = f"{name}: application/json; a={'x' * 15_000}".encode()
-
-    assert fetch_status(server, "GET", path, header) in (status, 406)
+@pytest.mark.parametrize("parameter", ["a=" + "x" * 15_000, "a*=bogus''%41", "a*=idna''%41"], ids=lambda text: text[:9])
+@pytest.mark.parametrize(
+    ("name", "method", "path", "status"),
+    [
+        ("Accept", "GET", "/users", 406),
+        ("Accept", "GET", "/nothing", 406),
+        ("Content-Type", "GET", "/users", 200),
+        ("Content-Type", "GET", "/nothing", 404),
+        ("Content-Type", "POST", "/users", 415),
+    ],
+)
+def test_media_type_that_django_cannot_parse_is_unsupported(server, name, method, path, status, parameter):
+    assert fetch_status(server, method, path, f"{name}: application/json; {parameter}".encode()) == status
 
 
 @pytest.mark.parametrize("encoding", ["gzip", "deflate, gzip", "x", "\xff", "identity, gzip"])
