@@ -122,7 +122,7 @@ def test_series_with_added_and_changed_dates_match_the_reference(
     days = [day for day in rule.iter_days(start.date()) if day.toordinal() - start.toordinal() < EXPANDED_DAYS - 40]
     named = f"TZID={zone}:"
     added = data.draw(
-        st.sets(st.integers(1, 400).map(lambda ahead: start + timedelta(ahead, minutes=17)), max_size=3), "added"
+        st.sets(st.integers(1, 400).map(lambda ahead: start + timedelta(ahead, minutes=17)), max_size=3), label="added"
     )
     added -= {datetime.combine(day, start.time()) for day in days}
     lines = [f"RDATE;{named}{format_value(moment)}" for moment in added]
@@ -130,8 +130,8 @@ def test_series_with_added_and_changed_dates_match_the_reference(
     begins = sorted({*(datetime.combine(day, start.time()) for day in days), *added})
     changed, later = set(), timedelta()
     if has_change and len(days) > 1:
-        since = datetime.combine(data.draw(st.sampled_from(days[1:]), "changed"), start.time())
-        later = timedelta(minutes=data.draw(st.integers(-600, 600), "later"))
+        since = datetime.combine(data.draw(st.sampled_from(days[1:]), label="changed"), start.time())
+        later = timedelta(minutes=data.draw(st.integers(-600, 600), label="later"))
         parts.append(
             event(
                 f"RECURRENCE-ID;RANGE=THISANDFUTURE;{named}{format_value(since)}",
