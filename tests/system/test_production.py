@@ -1,5 +1,7 @@
 """With PRODUCTION=true, a service refuses to start with unsafe settings, and names the remedy for each."""
 
+from contextlib import closing
+
 import pytest
 
 from tests.support.system.servers import TIMEOUT_SECONDS, Service
@@ -25,10 +27,10 @@ UNSAFE = {
 
 def capture_startup_error(**settings: str) -> list[str]:
     """Return the lines that user-service prints instead of starting."""
-    service = Service("user-service", None, **SAFE | settings).start()
-    assert service.process
-    assert service.process.wait(TIMEOUT_SECONDS) == 1
-    return service.log.splitlines()
+    with closing(Service("user-service", None, **SAFE | settings).start()) as service:
+        assert service.process
+        assert service.process.wait(TIMEOUT_SECONDS) == 1
+        return service.log.splitlines()
 
 
 @pytest.mark.long
