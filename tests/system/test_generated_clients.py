@@ -105,7 +105,7 @@ def later_urls(system: System) -> Iterator[list[str]]:
 def tools() -> Path:
     """Install the generators, and return their folder."""
     npm = ["npm", "install", "--ignore-scripts", "--no-audit", "--no-fund", *NODE]
-    return install("client-generators-1", pip_install(*PYTHON), npm)
+    return install("client-generators-2", pip_install(*PYTHON), npm)
 
 
 @pytest.fixture
