@@ -2,7 +2,7 @@
 
 import re
 from typing import NamedTuple
-from urllib.parse import SplitResult, parse_qs, unquote, urlsplit
+from urllib.parse import SplitResult, parse_qs, parse_qsl, unquote, urlsplit
 
 STANDALONE, SENTINEL, CLUSTER = "", "sentinel", "cluster"
 _COMPOSE_PASSWORD = "development"  # noqa: S105  the public default in compose/compose.yaml
@@ -102,7 +102,8 @@ def _parse(text: str) -> RedisURL:
         raise InvalidRedisURLError(
             "user and password come once, before the first host; an @ in a password is written %40"
         )
-    if not all(name in _OPTIONS or name.startswith("ssl_") for name in parse_qs(url.query)):
+    options = dict(parse_qsl(url.query))
+    if not all(name in _OPTIONS or name.startswith("ssl_") for name in options):
         raise InvalidRedisURLError(f"its only options are {', '.join(_OPTIONS)}, and those that start with ssl_")
     username, _, password = credentials.partition(":")
     service, database = _parse_path(url, kind)
@@ -111,7 +112,7 @@ def _parse(text: str) -> RedisURL:
         kind=kind,
         is_encrypted=scheme[1] == "rediss",
         username=unquote(username),
-        password=unquote(password),
+        password=unquote(password) or options.get("password", ""),
         hosts=() if url.scheme == "unix" else _parse_hosts(hosts, kind),
         service=service,
         database=database,

@@ -11,8 +11,10 @@ from compose.launcher.checks import check_redis
 from tests.support.config.service_settings import evaluate_settings
 from tests.support.system.containers import FILE
 from tests.support.system.servers import HOST, Redis
+from user_service.checks import check_redis_password
 
 (COMPOSE_URL,) = re.findall(r"\$\{REDIS_URL:-(.+)\}", FILE.read_text())
+LONG = "a-secret-of-its-own"
 
 
 @pytest.fixture
@@ -57,3 +59,28 @@ def test_variable_wins_for_sentinels_and_a_cluster(
     monkeypatch: pytest.MonkeyPatch, url: str, variable: str, password: str
 ) -> None:
     assert read_config(monkeypatch, url, variable)["OPTIONS"]["PASSWORD"] == password
+
+
+@pytest.mark.parametrize(
+    ("url", "variable", "is_accepted"),
+    [
+        ("redis://:short@host", LONG, False),
+        ("redis://host?password=short", LONG, False),
+        (f"redis://:{LONG}@host", "short", True),
+        (f"redis://:{LONG}@host", "", True),
+        (f"unix:///run/redis.sock?password={LONG}", "", True),
+        (COMPOSE_URL, LONG, True),
+        (COMPOSE_URL, "", False),
+        ("redis+sentinel://:short@host/name", LONG, True),
+        (f"redis+cluster://:{LONG}@host", "short", False),
+    ],
+)
+def test_production_checks_the_password_that_wins(
+    monkeypatch: pytest.MonkeyPatch, settings: Any, url: str, variable: str, is_accepted: bool
+) -> None:
+    monkeypatch.setenv("REDIS_URL", url)
+    monkeypatch.setenv("REDIS_PASSWORD", variable)
+    settings.REDIS_PASSWORD = evaluate_settings("user_service.settings")["REDIS_PASSWORD"]
+    settings.PRODUCTION = True
+
+    assert [error.id for error in check_redis_password()] == ([] if is_accepted else ["user_service.E001"])
