@@ -2,7 +2,7 @@
 
 import re
 from typing import NamedTuple
-from urllib.parse import SplitResult, parse_qs, parse_qsl, unquote, urlsplit
+from urllib.parse import SplitResult, parse_qs, unquote, urlencode, urlsplit
 
 STANDALONE, SENTINEL, CLUSTER = "", "sentinel", "cluster"
 _COMPOSE_PASSWORD = "development"  # noqa: S105  the public default in compose/compose.yaml
@@ -36,7 +36,7 @@ class RedisURL(NamedTuple):
 
     `hosts` are the (host, port) pairs of the server, the Sentinels, or some cluster nodes. `service` is the name under
     which the Sentinels monitor the master. A `unix` socket has a `path` instead of hosts. `query` has further options
-    for redis-py.
+    for redis-py, but never the password.
     """
 
     url: str
@@ -102,21 +102,22 @@ def _parse(text: str) -> RedisURL:
         raise InvalidRedisURLError(
             "user and password come once, before the first host; an @ in a password is written %40"
         )
-    options = dict(parse_qsl(url.query))
+    options = parse_qs(url.query)
     if not all(name in _OPTIONS or name.startswith("ssl_") for name in options):
         raise InvalidRedisURLError(f"its only options are {', '.join(_OPTIONS)}, and those that start with ssl_")
     username, _, password = credentials.partition(":")
+    query_password = options.pop("password", [""])[0]  # redis-py would prefer it to REDIS_PASSWORD
     service, database = _parse_path(url, kind)
     return RedisURL(
         url=text,
         kind=kind,
         is_encrypted=scheme[1] == "rediss",
         username=unquote(username),
-        password=unquote(password) or options.get("password", ""),
+        password=unquote(password) or query_password,
         hosts=() if url.scheme == "unix" else _parse_hosts(hosts, kind),
         service=service,
         database=database,
-        query=url.query,
+        query=urlencode(options, doseq=True),
         path=url.path if url.scheme == "unix" else "",
     )
 

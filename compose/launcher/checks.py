@@ -67,7 +67,7 @@ def check_redis(url: str, password: str) -> None:
 def _ping(address: RedisURL) -> None:
     options = parse_url(address.url)
     options.update(socket_timeout=CONNECT_TIMEOUT_SECONDS, socket_connect_timeout=CONNECT_TIMEOUT_SECONDS)
-    options.setdefault("password", address.password or None)
+    options["password"] = address.password or None
     redis.Redis(connection_pool=redis.ConnectionPool(**options)).ping()
 
 

@@ -38,6 +38,8 @@ def read_config(monkeypatch: pytest.MonkeyPatch, url: str, variable: str) -> dic
         ("redis://:in%2Furl@redis:6379", "", "in/url"),
         ("redis://default:in%2Furl@redis:6379", "variable", "in/url"),
         ("redis://redis:6379?password=query", "variable", "query"),
+        ("redis://redis:6379?password=a%2Bb&db=1&password=second", "", "a+b"),
+        ("redis://redis:6379?password=development", "variable", "variable"),
     ],
 )
 def test_service_and_launcher_send_the_same_password(
@@ -53,12 +55,23 @@ def test_service_and_launcher_send_the_same_password(
     check_redis(url, variable)
 
 
-@pytest.mark.parametrize("url", ["redis+sentinel://:url@host/name", "redis+cluster://:url@host"])
+@pytest.mark.parametrize(
+    "url",
+    [
+        "redis+sentinel://:url@host/name",
+        "redis+sentinel://host/name?password=url",
+        "redis+cluster://:url@host",
+        "redis+cluster://host?password=url",
+    ],
+)
 @pytest.mark.parametrize(("variable", "password"), [("", "url"), ("variable", "variable")])
 def test_variable_wins_for_sentinels_and_a_cluster(
     monkeypatch: pytest.MonkeyPatch, url: str, variable: str, password: str
 ) -> None:
-    assert read_config(monkeypatch, url, variable)["OPTIONS"]["PASSWORD"] == password
+    config = read_config(monkeypatch, url, variable)
+
+    assert config["OPTIONS"]["PASSWORD"] == password
+    assert "password" not in config["LOCATION"]  # redis-py would prefer that one
 
 
 @pytest.mark.parametrize(
