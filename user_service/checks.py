@@ -14,6 +14,6 @@ def check_redis_password(**kwargs: Any) -> list[CheckMessage]:
         return []
     hint = (
         f"Set REDIS_PASSWORD to a secret of at least {MIN_PASSWORD_LENGTH} characters, for Redis and user-service. "
-        "If you have put a password into REDIS_URL, remove it there."
+        "If you have put a password into REDIS_URL, change that one too."
     )
     return [Error("The Redis password is missing or too short.", hint=hint, id="user_service.E001")]
