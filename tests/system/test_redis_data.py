@@ -145,6 +145,10 @@ def test_restored_data_needs_tokens_if_the_backup_or_the_folder_did(data: Path, 
     assert w2meet(data, "restore", "backup.tar").code == 0
 
     assert (mark.exists(), load(data)) == (is_marked != "neither", {"ann"})
+    (replaced,) = data.glob("replaced-*")
+    new = data.with_name("new")
+    assert w2meet(new, "restore", str(replaced)).code == 0
+    assert (new / mark.name).exists() == (is_marked == "folder")
 
 
 def test_damaged_backup_is_not_restored(data: Path, backup: Path) -> None:
