@@ -136,6 +136,10 @@ def test_unknown_name_is_rejected(name: str) -> None:
         ("europe/berlin", "Europe/Berlin"),
         ("Europe/Berln", "Europe/Berlin"),
         ("Berlni", "Europe/Berlin"),
+        ("Europe/Berllin", "Europe/Berlin"),
+        ("Asia/Tokio", "Asia/Tokyo"),
+        ("Eurpoe/Berlin", "Europe/Berlin"),
+        ("America/Buenos_Aries", "America/Buenos_Aires"),
         ("AMERICA/NEW_YORK", "America/New_York"),
         ("America/New York", "America/New_York"),
         ("utc", "UTC"),
@@ -146,6 +150,14 @@ def test_error_about_a_city_or_a_typo_suggests_the_iana_name(typed: str, suggest
         timezones.get_timezone(typed)
 
     assert str(exc_info.value).endswith(f" Did you mean '{suggestion}'?")
+
+
+@pytest.mark.parametrize(
+    "typed", ["America/Boston", "Asia/Mumbai", "America/Atlanta", "Asia/Dalian", "Changchun", "Africa/Berlyn", "Asia/"]
+)
+def test_another_city_with_a_similar_name_is_not_suggested(typed):
+    with pytest.raises(ValueError, match="Write the IANA name of a place"):
+        timezones.get_timezone(typed)
 
 
 ABBREVIATIONS = {
