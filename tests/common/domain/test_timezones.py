@@ -139,7 +139,7 @@ def test_unknown_name_is_rejected(name: str) -> None:
         ("Europe/Berllin", "Europe/Berlin"),
         ("Asia/Tokio", "Asia/Tokyo"),
         ("Eurpoe/Berlin", "Europe/Berlin"),
-        ("America/Buenos_Aries", "America/Buenos_Aires"),
+        ("America/Buenos_Aries", "America/Argentina/Buenos_Aires"),
         ("AMERICA/NEW_YORK", "America/New_York"),
         ("America/New York", "America/New_York"),
         ("utc", "UTC"),
