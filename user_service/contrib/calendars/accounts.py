@@ -12,7 +12,7 @@ from user_service.contrib.calendars.appointments import Appointment, list_times,
 from user_service.contrib.calendars.models import Calendar, CalendarState, MissingCalendar, RemoteBusyTimes, SyncState
 from user_service.contrib.calendars.sandbox.clients import oauth_busy_times
 from user_service.contrib.calendars.sandbox.exceptions import CalendarParseError, SyncError
-from user_service.contrib.calendars.sandbox.recurrence import MAX_BUSY_TIMES
+from user_service.contrib.calendars.sandbox.recurrence import MAX_BUSY_TIMES, TOO_MANY_BUSY_TIMES
 
 
 class SyncedTimes(NamedTuple):
@@ -85,7 +85,7 @@ def merge_account(
     all_appointments = [appointment for times in current.values() for appointment in times.appointments]
     merged = merge(interval for remote in remote_calendars.values() for interval in remote.busy)
     if len(merged) > MAX_BUSY_TIMES:
-        raise CalendarParseError(f"It has more than {MAX_BUSY_TIMES:,} separate busy times.")
+        raise CalendarParseError(TOO_MANY_BUSY_TIMES)
 
     missing = tuple(
         MissingCalendar(display_names.get(calendar_id, calendar_id), error.reason)

@@ -7,28 +7,41 @@ from dataclasses import replace
 
 from user_service.contrib.calendars.coverage import can_block
 from user_service.contrib.calendars.models import Alert, AlertState, Calendar
-from user_service.contrib.calendars.sandbox.exceptions import NOT_LISTED, PASSWORD_REJECTED, RECONNECT, SELECTION_GONE
+from user_service.contrib.calendars.sandbox.exceptions import (
+    ACCESS_DENIED,
+    CALENDAR_GONE,
+    CALENDAR_NOT_FOUND,
+    CALENDAR_NOT_SHOWN,
+    NOT_LISTED,
+    PASSWORD_REJECTED,
+    PASSWORD_REQUIRED,
+    READING_FORBIDDEN,
+    RECONNECT,
+    SELECTION_GONE,
+    URL_NOT_FOUND,
+    has_reason,
+)
 
 # Google and Outlook sometimes return 403 or 404 for a few minutes.
 DENIAL_MINUTES = 60
 
-# Parts of the stored error messages. Earlier releases stored nothing else about the cause.
-_REJECTIONS = (PASSWORD_REJECTED.format(server=""), RECONNECT)
+_REJECTIONS = (PASSWORD_REJECTED, RECONNECT)
 _DENIALS = (
-    NOT_LISTED.format(server=""),
-    SELECTION_GONE.format(server=""),
-    " asks for a password.",
-    " denies access to this address.",
-    " has nothing at this address.",
-    " no longer has this calendar.",
-    " does not find this calendar",
-    " does not let W2Meet read this calendar.",
+    ACCESS_DENIED,
+    CALENDAR_GONE,
+    CALENDAR_NOT_FOUND,
+    CALENDAR_NOT_SHOWN,
+    NOT_LISTED,
+    PASSWORD_REQUIRED,
+    READING_FORBIDDEN,
+    SELECTION_GONE,
+    URL_NOT_FOUND,
 )
 
 
 def needs_owner(calendar: Calendar) -> bool:
     """Return whether a calendar can block its user, and has failed for a cause that only they can mend."""
-    return can_block(calendar) and _has_any(calendar.sync_error, _REJECTIONS + _DENIALS)
+    return can_block(calendar) and has_reason(calendar.sync_error, *_REJECTIONS, *_DENIALS)
 
 
 def track(old: Calendar, synced: Calendar, now: int) -> Calendar:
@@ -47,7 +60,7 @@ def _compute_alert(old: Calendar, synced: Calendar, now: int) -> Alert | None:
     if not needs_owner(synced):
         return None
     alert = old.alert or Alert(AlertState.WATCHING, now)
-    is_confirmed = _has_any(synced.sync_error, _REJECTIONS) or now >= alert.since + DENIAL_MINUTES
+    is_confirmed = has_reason(synced.sync_error, *_REJECTIONS) or now >= alert.since + DENIAL_MINUTES
     return alert._replace(state=AlertState.DUE) if is_confirmed else alert
 
 
@@ -60,7 +73,3 @@ def get_confirmation_time(old: Calendar, failed: Calendar, now: int) -> int | No
 def is_due(calendar: Calendar, now: int) -> bool:
     alert = calendar.alert
     return alert is not None and alert.state == AlertState.DUE and alert.retry_at <= now and needs_owner(calendar)
-
-
-def _has_any(message: str, parts: tuple[str, ...]) -> bool:
-    return any(part in message for part in parts)

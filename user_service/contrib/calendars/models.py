@@ -356,10 +356,6 @@ class Calendar:
     def transparent_is_busy(self) -> bool:
         return self.transparent == TransparentPolicy.BUSY
 
-    def has_reason(self, template: str) -> bool:
-        """Return whether the last sync failed with this message, which starts with the placeholder `server`."""
-        return self.reason.endswith(template.format(server=""))
-
     def get_appointments(self, during: Iterable[Interval]) -> Intervals:
         """Return the known appointments of the busy intervals that overlap `during`."""
         return unpack_appointments(self.packed_appointments or "", self.busy, during)

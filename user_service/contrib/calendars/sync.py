@@ -49,8 +49,11 @@ from user_service.contrib.calendars.sandbox import files
 from user_service.contrib.calendars.sandbox.clients import caldav, feed, http, oauth, oauth_busy_times
 from user_service.contrib.calendars.sandbox.exceptions import (
     NOT_LISTED,
+    OUT_OF_MEMORY,
     SELECTION_GONE,
     SIZE_REMEDY,
+    TIMED_OUT,
+    UNREACHABLE,
     CalendarParseError,
     OperatorActionRequired,
     RetryableSyncError,
@@ -58,8 +61,15 @@ from user_service.contrib.calendars.sandbox.exceptions import (
     SyncError,
     TransientSyncError,
     UserActionRequired,
+    has_reason,
 )
-from user_service.contrib.calendars.sandbox.runner import CPU_SECONDS, SandboxTask, run_in_sandbox
+from user_service.contrib.calendars.sandbox.recurrence import TOO_MANY_BUSY_TIMES
+from user_service.contrib.calendars.sandbox.runner import (
+    CPU_SECONDS,
+    SandboxTask,
+    format_time_limit_error,
+    run_in_sandbox,
+)
 from user_service.models import User
 
 MAX_BACKOFF_MINUTES = 6 * 60
@@ -70,16 +80,11 @@ MAX_COUNTED_FAILURES = 10  # caps `Calendar.failures`, the exponent of the backo
 MAX_STORED_FILE_BYTES = 1 << 20  # of an upload, reduced and compressed
 OVERSIZED_MINUTES = 7 * DAY_MINUTES  # after this time, the whole window is tried again
 
-# Parts of the messages about those limits that a shorter window can keep.
-_WINDOW_LIMITS = (
-    " separate busy times.",
-    f"It took longer than {CPU_SECONDS} s.",
-    " too much memory ",
-    caldav.TOO_LARGE,
-)
+# The errors of those limits that a shorter window can keep.
+_WINDOW_LIMITS = (TOO_MANY_BUSY_TIMES, format_time_limit_error(CPU_SECONDS), OUT_OF_MEMORY, caldav.TOO_LARGE)
 # The same for a CalDAV query that is too slow or breaks off. That may also be chance, so it is repeated sooner.
-_SANDBOX_TIMEOUT = f"It took longer than {caldav.CALDAV_TIMEOUT_SECONDS:g} s."
-_QUERY_FAILURES = (" does not answer in time.", " or its answer is invalid.", _SANDBOX_TIMEOUT)
+_SANDBOX_TIMEOUT = format_time_limit_error(caldav.CALDAV_TIMEOUT_SECONDS)
+_QUERY_FAILURES = (TIMED_OUT, UNREACHABLE, _SANDBOX_TIMEOUT)
 
 SERVER_BUSY = "W2Meet was too busy to read it, and will try again soon."
 
@@ -102,10 +107,10 @@ def sync(calendar: Calendar, user: User) -> Calendar:
         failed = exc.calendar or calendar
         # Any other error without a calendar comes from a request that does not depend on the window.
         has_queried = exc.calendar is not None or exc.reason == _SANDBOX_TIMEOUT
-        if can_shorten and (shortened := _shorten_window(failed, [exc.reason], has_queried=has_queried)):
+        if can_shorten and (shortened := _shorten_window(failed, exc.reason, has_queried=has_queried)):
             return shortened
         return _schedule_retry(failed, exc)
-    reasons = [missing.reason for missing in synced.missing]
+    reasons = " ".join(missing.reason for missing in synced.missing)
     if can_shorten and (shortened := _shorten_window(calendar, reasons, has_queried=True)):
         return replace(shortened, secret=synced.secret)
 
@@ -128,15 +133,11 @@ def sync(calendar: Calendar, user: User) -> Calendar:
     return replace(synced, failures=failures, next_sync=max(not_before, now + _add_jitter(delay)))
 
 
-def _shorten_window(calendar: Calendar, reasons: Sequence[str], *, has_queried: bool) -> Calendar | None:
-    """Return the calendar, due at once for the shorter window, or None if that would avoid none of these errors."""
-
-    def has_any(parts: Sequence[str]) -> bool:
-        return any(part in reason for reason in reasons for part in parts)
-
-    if has_any(_WINDOW_LIMITS):
+def _shorten_window(calendar: Calendar, message: str, *, has_queried: bool) -> Calendar | None:
+    """Return the calendar, due at once for the shorter window, or None if that would avoid no error in this message."""
+    if has_reason(message, *_WINDOW_LIMITS):
         minutes = OVERSIZED_MINUTES
-    elif calendar.kind == CalendarKind.CALDAV and has_queried and has_any(_QUERY_FAILURES):
+    elif calendar.kind == CalendarKind.CALDAV and has_queried and has_reason(message, *_QUERY_FAILURES):
         minutes = MAX_BACKOFF_MINUTES
     else:
         return None

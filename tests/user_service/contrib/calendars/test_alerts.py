@@ -15,6 +15,8 @@ from tests.support.calendars.oauth_calendars import Google
 from tests.support.calendars.unread_time import ANN, HEALTHY_FEED, NOT_FOUND, feed_server, later
 from tests.support.mail.mail_server import MailServer
 from tests.support.system.servers import eventually
+from user_service.contrib.calendars import alerts
+from user_service.contrib.calendars.models import Calendar
 from user_service.contrib.notifications import tasks
 from user_service.store import keys, users
 
@@ -179,6 +181,26 @@ def test_calendar_that_failed_before_the_upgrade_is_not_reported(client, feed, s
         with later(days=days):
             sync_again(client)
             assert send() == []
+
+
+@pytest.mark.parametrize(
+    "reason",
+    [
+        "example.org asks for a password.",
+        "example.org denies access to this address.",
+        "example.org does not accept this username and password.",
+        "example.org does not list this calendar.",
+        "example.org has nothing at this address.",
+        "example.org no longer has this calendar.",
+        "example.org shows none of the chosen calendars.",
+        "Google Calendar does not find this calendar, or does not show it to this account.",
+        "Microsoft 365 does not find this calendar.",
+        "Microsoft 365 does not let W2Meet read this calendar.",
+        "Microsoft 365 no longer gives access: it has been revoked or has expired. Connect it again.",
+    ],
+)
+def test_error_that_an_earlier_release_has_stored_still_needs_the_owner(reason):
+    assert alerts.needs_owner(Calendar(name="work", kind="feed", state="failing", reason=reason))
 
 
 @pytest.mark.parametrize(("reply", "retries"), [("451 4.3.0 Try later", 1), ("550 5.1.1 No such user", 0)])

@@ -23,7 +23,7 @@ from user_service.contrib.calendars.models import (
 )
 from user_service.contrib.calendars.sandbox.clients import caldav, http, oauth
 from user_service.contrib.calendars.sandbox.clients.webdav import normalize_path
-from user_service.contrib.calendars.sandbox.exceptions import NOT_LISTED, SELECTION_GONE, SyncError
+from user_service.contrib.calendars.sandbox.exceptions import NOT_LISTED, SELECTION_GONE, SyncError, has_reason
 from user_service.models import User
 
 LIST_TIMEOUT_SECONDS = 10.0
@@ -72,7 +72,7 @@ def _get_caldav_choices(calendar: Calendar, user: User) -> list[CalendarChoice]:
         raise CalendarListUnavailable("Its calendars can be chosen after the next successful sync.")
     selected_paths = {normalize_path(url) for url in decrypt_credentials(calendar, user).get("calendars", [])}
     synced_urls = caldav.get_synced_urls(sync_state.caldav_state or {})
-    unlisted_names = {item.name for item in calendar.missing if item.reason == NOT_LISTED.format(server=calendar.host)}
+    unlisted_names = {item.name for item in calendar.missing if has_reason(item.reason, NOT_LISTED)}
     choices = [
         CalendarChoice(
             url,
@@ -134,4 +134,5 @@ def get_selection_to_keep(email: str, name: str, credentials: CalendarCredential
         return []
     is_one_calendar = posixpath.dirname(normalize_path(url)) in homes
     is_same_host = urlsplit(url).hostname == calendar.host
-    return selection if is_same_host and not (is_one_calendar or calendar.has_reason(SELECTION_GONE)) else []
+    is_gone = has_reason(calendar.reason, SELECTION_GONE)
+    return selection if is_same_host and not (is_one_calendar or is_gone) else []

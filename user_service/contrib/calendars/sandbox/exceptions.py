@@ -3,8 +3,9 @@
 The class of an error decides when the sync is retried. No error disconnects a calendar: only its user can remove it.
 
 Error messages are stored and shown to the calendar's owner, so they must not contain secrets or private addresses. The
-pages translate them by matching their English wording, so rewording one loses its translations. `alerts`
-recognizes some by their wording too.
+pages translate them by matching their English wording, so rewording one loses its translations.
+
+An error on which a decision depends has a name below. Raise it by that name, and test for it with `has_reason`.
 """
 
 from user_service.contrib.calendars.models import Calendar
@@ -71,11 +72,27 @@ _ERROR_CLASSES: dict[str, type[SyncError]] = {
     )
 }
 
-RECONNECT = "Connect it again."
 # The remedy for a file or feed that is too large. Adding an account helps because only the sync window is fetched.
 SIZE_REMEDY = "Add it by CalDAV or as a Google or Microsoft account, or export a shorter period."
-NOT_LISTED = "{server} does not list this calendar."
+
+# The named errors. A calendar stores only the message, so after a rewording it is recognized from its next sync on.
+ACCESS_DENIED = "{server} denies access to this address."
+CALENDAR_GONE = "{server} no longer has this calendar."
+CALENDAR_NOT_FOUND = "{server} does not find this calendar."
+CALENDAR_NOT_SHOWN = "{server} does not find this calendar, or does not show it to this account."
 NO_GOOGLE_HOLIDAYS = "Google reports no busy times for holidays. Deselect this calendar, and add the holidays by link."
-# `Calendar.has_reason` recognizes these in stored calendars.
+NOT_LISTED = "{server} does not list this calendar."
+OUT_OF_MEMORY = "It takes too much memory to read."
 PASSWORD_REJECTED = "{server} does not accept this username and password."  # noqa: S105
+PASSWORD_REQUIRED = "{server} asks for a password."  # noqa: S105
+READING_FORBIDDEN = "{server} does not let W2Meet read this calendar."
+RECONNECT = "Connect it again."  # ends each error that a new consent mends
 SELECTION_GONE = "{server} shows none of the chosen calendars."
+TIMED_OUT = "{server} does not answer in time."
+UNREACHABLE = "{server} cannot be reached, or its answer is invalid."
+URL_NOT_FOUND = "{server} has nothing at this address."
+
+
+def has_reason(message: str, *reasons: str) -> bool:
+    """Return whether a message reports one of these named errors, about any server."""
+    return any(reason.removeprefix("{server}") in message for reason in reasons)

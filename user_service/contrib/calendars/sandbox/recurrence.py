@@ -25,6 +25,7 @@ from user_service.contrib.calendars.sandbox.vevents import PARSE_ERRORS, VEvent,
 from user_service.ical.components import CalendarError, Component
 
 MAX_BUSY_TIMES = 20_000
+TOO_MANY_BUSY_TIMES = f"It has more than {MAX_BUSY_TIMES:,} separate busy times."
 
 # To limit memory use, intervals are merged whenever there are more than this.
 _MERGE_THRESHOLD = 50_000
@@ -71,7 +72,7 @@ def compute_busy_times(
                 intervals = list(merge(intervals))
     busy = merge(intervals)
     if len(busy) > MAX_BUSY_TIMES:
-        raise CalendarError(f"It has more than {MAX_BUSY_TIMES:,} separate busy times.")
+        raise CalendarError(TOO_MANY_BUSY_TIMES)
     return ExpandedCalendar(busy, tuple(sorted(appointments)), unread_events)
 
 

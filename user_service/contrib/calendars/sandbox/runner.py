@@ -19,7 +19,7 @@ from typing import Any
 
 import orjson
 
-from user_service.contrib.calendars.sandbox.exceptions import SyncError
+from user_service.contrib.calendars.sandbox.exceptions import OUT_OF_MEMORY, SyncError
 
 # A top-level function that returns a JSON value and any number of files.
 SandboxTask = Callable[..., tuple[Any, Sequence[bytes]]]
@@ -81,7 +81,7 @@ def run_in_sandbox(
         if interruption and process.exitcode in _INTERRUPTED_EXIT_CODES:
             raise interruption from None
         limit = _get_exceeded_time_limit(process.exitcode, timeout, watchdog_fired=not watchdog.is_alive())
-        raise error_class(f"It took longer than {limit:g} s." if limit else "It cannot be read.") from None
+        raise error_class(format_time_limit_error(limit) if limit else "It cannot be read.") from None
     finally:
         watchdog.cancel()
         if process.pid:
@@ -91,6 +91,10 @@ def run_in_sandbox(
     if error:
         raise error
     return value, files
+
+
+def format_time_limit_error(seconds: float) -> str:
+    return f"It took longer than {seconds:g} s."
 
 
 @contextmanager
@@ -159,7 +163,7 @@ def _run_task(
     except SyncError as exc:
         messages = [_encode_error(exc)]
     except MemoryError:
-        messages = [_encode_error(error_class("It takes too much memory to read."))]
+        messages = [_encode_error(error_class(OUT_OF_MEMORY))]
     except Exception as exc:  # noqa: BLE001  report only the class: the message may contain the URL or the calendar
         messages = [_encode_error(error_class(f"It cannot be read ({type(exc).__name__})."))]
     for message in messages:

@@ -23,7 +23,12 @@ from user_service.contrib.calendars.models import (
     TentativePolicy,
 )
 from user_service.contrib.calendars.sandbox.clients.oauth import PROVIDER_NAMES
-from user_service.contrib.calendars.sandbox.exceptions import NO_GOOGLE_HOLIDAYS, PASSWORD_REJECTED, SELECTION_GONE
+from user_service.contrib.calendars.sandbox.exceptions import (
+    NO_GOOGLE_HOLIDAYS,
+    PASSWORD_REJECTED,
+    SELECTION_GONE,
+    has_reason,
+)
 from user_service.contrib.calendars.services import get_calendars_with_errors
 from user_service.contrib.pages.calendars.forms import PasswordForm
 from user_service.contrib.pages.paths import calendars_path
@@ -81,7 +86,7 @@ class CalendarRow:
     @property
     def advises_choosing(self) -> bool:
         """Whether another selection can help. It cannot while the account fails for another reason."""
-        has_other_error = self.has_error and not self.calendar.has_reason(SELECTION_GONE)
+        has_other_error = self.has_error and not has_reason(self.calendar.reason, SELECTION_GONE)
         return bool(self.calendar.missing and self.choose_url) and not has_other_error
 
     @property
@@ -156,8 +161,8 @@ def build_calendar_row(
         choose_url=f"?{urlencode({'choose': calendar.name})}#choices" if can_choose else "",
         replace_url=f"?{urlencode({'replace': calendar.name})}#add-{calendar.kind}",
         password_form=_build_password_form(calendar, submitted_form),
-        needs_password=calendar.has_reason(PASSWORD_REJECTED) and not is_syncing,
-        needs_holiday_link=NO_GOOGLE_HOLIDAYS in calendar.sync_error,
+        needs_password=has_reason(calendar.reason, PASSWORD_REJECTED) and not is_syncing,
+        needs_holiday_link=has_reason(calendar.sync_error, NO_GOOGLE_HOLIDAYS),
     )
 
 

@@ -38,6 +38,7 @@ from user_service.contrib.calendars.sandbox.clients.http import (
 )
 from user_service.contrib.calendars.sandbox.clients.webdav import DAV, Properties, normalize_path
 from user_service.contrib.calendars.sandbox.exceptions import (
+    TIMED_OUT,
     RetryableSyncError,
     SerializedError,
     SyncError,
@@ -246,7 +247,7 @@ class _AccountDownloader:
             self._add_missed_series(url, events, "RRULE")
             # The deadline may have cut that query short. Fail, so that the next sync starts with this calendar.
             if self._fetcher.is_past_deadline and url != self._first_url:
-                raise RetryableSyncError(f"{parse_url(url).host} does not answer in time.")
+                raise RetryableSyncError(TIMED_OUT.format(server=parse_url(url).host))
         return events
 
     def _add_missed_series(self, url: str, events: dict[str, bytes], rule_property: str) -> None:

@@ -12,8 +12,14 @@ from http import HTTPStatus
 from typing import NamedTuple
 
 from user_service.contrib.calendars.sandbox.exceptions import (
+    ACCESS_DENIED,
+    CALENDAR_GONE,
+    CALENDAR_NOT_FOUND,
+    CALENDAR_NOT_SHOWN,
     PASSWORD_REJECTED,
+    READING_FORBIDDEN,
     RECONNECT,
+    URL_NOT_FOUND,
     OperatorActionRequired,
     RetryableSyncError,
     SyncError,
@@ -55,9 +61,7 @@ _API_DISABLED = ErrorTemplate(
 _CONSENT_DENIED = ErrorTemplate(UserActionRequired, "You did not allow W2Meet to read {server}.")
 _CONSENT_REQUIRED = ErrorTemplate(UserActionRequired, f"{{server}} asks you to log in and agree again. {RECONNECT}")
 _SCOPE_MISSING = ErrorTemplate(UserActionRequired, f"{{server}} does not let W2Meet read busy times. {RECONNECT}")
-_CALENDAR_NOT_FOUND = ErrorTemplate(
-    RetryableSyncError, "{server} does not find this calendar, or does not show it to this account."
-)
+_CALENDAR_NOT_SHOWN = ErrorTemplate(RetryableSyncError, CALENDAR_NOT_SHOWN)
 
 _OAUTH_ERRORS = {
     "server_error": _OUTAGE,
@@ -99,8 +103,8 @@ API_ERROR_CODES = {
     "insufficientPermissions": _SCOPE_MISSING,
     "ACCESS_TOKEN_SCOPE_INSUFFICIENT": _SCOPE_MISSING,
     "insufficient_claims": _CONSENT_REQUIRED,
-    "notFound": _CALENDAR_NOT_FOUND,
-    "ErrorItemNotFound": _CALENDAR_NOT_FOUND,
+    "notFound": _CALENDAR_NOT_SHOWN,
+    "ErrorItemNotFound": _CALENDAR_NOT_SHOWN,
     "MailboxNotEnabledForRESTAPI": ErrorTemplate(RetryableSyncError, "This account has no calendar at {server}."),
     "groupTooBig": ErrorTemplate(
         UserActionRequired, "This calendar is a group with too many members. Choose other calendars."
@@ -114,9 +118,9 @@ API_ERROR_CODES = {
 API_STATUS_ERRORS: dict[int, ErrorTemplate] = {
     HTTPStatus.BAD_REQUEST: _CLIENT_REJECTED,
     HTTPStatus.UNAUTHORIZED: _SCOPE_MISSING,
-    HTTPStatus.FORBIDDEN: ErrorTemplate(RetryableSyncError, "{server} does not let W2Meet read this calendar."),
-    HTTPStatus.NOT_FOUND: ErrorTemplate(RetryableSyncError, "{server} does not find this calendar."),
-    HTTPStatus.GONE: ErrorTemplate(RetryableSyncError, "{server} no longer has this calendar."),
+    HTTPStatus.FORBIDDEN: ErrorTemplate(RetryableSyncError, READING_FORBIDDEN),
+    HTTPStatus.NOT_FOUND: ErrorTemplate(RetryableSyncError, CALENDAR_NOT_FOUND),
+    HTTPStatus.GONE: ErrorTemplate(RetryableSyncError, CALENDAR_GONE),
     HTTPStatus.CONFLICT: _OUTAGE,
     HTTPStatus.PRECONDITION_FAILED: _OUTAGE,
     HTTPStatus.LOCKED: _OUTAGE,
@@ -124,9 +128,9 @@ API_STATUS_ERRORS: dict[int, ErrorTemplate] = {
 # HTTP statuses of feeds and CalDAV servers. Google and Outlook sometimes return 403 or 404 for a few minutes.
 HTTP_STATUS_ERRORS: dict[int, ErrorTemplate] = {
     HTTPStatus.UNAUTHORIZED: ErrorTemplate(UserActionRequired, PASSWORD_REJECTED),
-    HTTPStatus.FORBIDDEN: ErrorTemplate(RetryableSyncError, "{server} denies access to this address."),
-    HTTPStatus.NOT_FOUND: ErrorTemplate(RetryableSyncError, "{server} has nothing at this address."),
-    HTTPStatus.GONE: ErrorTemplate(UserActionRequired, "{server} no longer has this calendar."),
+    HTTPStatus.FORBIDDEN: ErrorTemplate(RetryableSyncError, ACCESS_DENIED),
+    HTTPStatus.NOT_FOUND: ErrorTemplate(RetryableSyncError, URL_NOT_FOUND),
+    HTTPStatus.GONE: ErrorTemplate(UserActionRequired, CALENDAR_GONE),
     HTTPStatus.TOO_MANY_REQUESTS: ErrorTemplate(TransientSyncError, _UNEXPECTED_STATUS),
 }
 

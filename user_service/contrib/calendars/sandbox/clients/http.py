@@ -19,7 +19,13 @@ from urllib3.exceptions import HTTPError, LocationParseError
 from urllib3.util import Url, parse_url
 
 from user_service.contrib.calendars.sandbox.clients.error_mapping import error_for_status
-from user_service.contrib.calendars.sandbox.exceptions import RetryableSyncError, UserActionRequired
+from user_service.contrib.calendars.sandbox.exceptions import (
+    PASSWORD_REQUIRED,
+    TIMED_OUT,
+    UNREACHABLE,
+    RetryableSyncError,
+    UserActionRequired,
+)
 from user_service.contrib.lib.http import CachedTLSAdapter
 
 MAX_REDIRECTS = 5
@@ -156,7 +162,7 @@ class FetchResponse:
             return
         host = parse_url(self.url).host or ""
         if self.status == HTTPStatus.UNAUTHORIZED and not self.has_credentials:
-            raise RetryableSyncError(f"{host} asks for a password.")
+            raise RetryableSyncError(PASSWORD_REQUIRED.format(server=host))
         if self.status == HTTPStatus.UNAUTHORIZED and not self.sent_credentials:
             origin = urljoin(self.url, "/").removesuffix("/")  # the path of a feed is a secret
             raise UserActionRequired(
@@ -275,7 +281,7 @@ class Fetcher:
         auth = self._auth if self.trusts(url) else None
         remaining_seconds = self._deadline - time.monotonic()
         if remaining_seconds <= 0:
-            raise NoResponse(f"{host} does not answer in time.")
+            raise NoResponse(TIMED_OUT.format(server=host))
         timeout = min(CONNECT_TIMEOUT_SECONDS, remaining_seconds), min(self._limits.read_timeout, remaining_seconds)
         try:
             request = requests.Request(method, url, {**_DEFAULT_HEADERS, **headers}, data=body, auth=auth).prepare()
@@ -296,12 +302,12 @@ class Fetcher:
             raise HostUnreachable(f"{host} has no valid certificate.") from None
         except requests.Timeout as exc:
             error_class = HostUnreachable if isinstance(exc, requests.ConnectTimeout) else NoResponse
-            raise error_class(f"{host} does not answer in time.") from None
+            raise error_class(TIMED_OUT.format(server=host)) from None
         except requests.exceptions.InvalidURL, requests.exceptions.InvalidSchema, UnicodeError:
             raise UserActionRequired(INVALID_URL) from None
         except (requests.RequestException, HTTPError) as exc:
             error_class = ConnectionDropped if isinstance(exc, requests.ConnectionError) else NoResponse
-            raise error_class(f"{host} cannot be reached, or its answer is invalid.") from None
+            raise error_class(UNREACHABLE.format(server=host)) from None
 
     def _read_body(self, response: requests.Response) -> bytes:
         content = BytesIO()  # unlike a bytearray, it becomes bytes without a copy

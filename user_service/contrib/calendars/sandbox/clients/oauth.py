@@ -20,7 +20,12 @@ from user_service.contrib.calendars.sandbox.clients.error_mapping import (
     parse_retry_after,
 )
 from user_service.contrib.calendars.sandbox.clients.http import get_origin
-from user_service.contrib.calendars.sandbox.exceptions import RetryableSyncError, SyncError, TransientSyncError
+from user_service.contrib.calendars.sandbox.exceptions import (
+    TIMED_OUT,
+    RetryableSyncError,
+    SyncError,
+    TransientSyncError,
+)
 from user_service.contrib.calendars.sandbox.runner import TimeLimitError, limit_time
 from user_service.contrib.lib.http import BoundedAdapter, limit_session
 
@@ -110,7 +115,7 @@ class AccountClient(OAuthClient):
             SyncError: Any other error.
         """
         if time.monotonic() > self.deadline:
-            raise TransientSyncError(f"{self.provider} does not answer in time.")
+            raise TransientSyncError(TIMED_OUT.format(server=self.provider))
         if not self.token:
             self._refresh_access_token()
         response = self._send(method, url, options)
@@ -182,7 +187,7 @@ class SyncClient(AccountClient):
 
     def _refresh_access_token(self) -> None:
         if time.monotonic() + REQUEST_TIMEOUT_SECONDS > self.deadline:  # the rotated token could arrive too late
-            raise TransientSyncError(f"{self.provider} does not answer in time.")
+            raise TransientSyncError(TIMED_OUT.format(server=self.provider))
         super()._refresh_access_token()
 
 
