@@ -26,6 +26,7 @@ from user_service.contrib.meetings.exceptions import EventClosed, UnknownPartici
 from user_service.contrib.meetings.fields import NameField, NewNameField
 from user_service.contrib.meetings.identifiers import NAME_MAX_LENGTH
 from user_service.contrib.meetings.services.moved_dates import get_moved_date
+from user_service.contrib.meetings.services.ownership import check_can_get_key
 from user_service.contrib.meetings.services.rsvp import set_absence
 
 _NAME_PARAMETER = path_parameter(
@@ -116,14 +117,15 @@ class ParticipantKeyView(OrganizerView):
 
     def check_can_submit(self, request: Request, *args: Any, **kwargs: Any) -> None:
         super().check_can_submit(request, *args, **kwargs)
-        get_participant(kwargs["event_id"], kwargs["name"], get_credentials(request))
+        _, participant = get_participant(kwargs["event_id"], kwargs["name"], get_credentials(request))
+        check_can_get_key(participant)
 
     @extend_schema(operation_id="renew_answer_key", responses=ParticipantKeySerializer)
     def post(self, request: Request, event_id: str, name: str) -> Response:
         """Replace a participant's lost key.
 
         Needs the organizer's key. The participant's old key stops working, and their subscription ends. Hours that a
-        user has marked become a guest's.
+        user has marked while logged in get no key: that is a 403.
         """
         name = validate_path_param("name", NameField(), name)
         key = renew_participant_key(event_id, name, get_credentials(request))

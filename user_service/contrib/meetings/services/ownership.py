@@ -150,11 +150,7 @@ def change_answer(
     if answer and is_locked(old, credentials.caller):
         if answer.has_same_hours(old.answer):
             return old
-        message = gettext(
-            "Only %(name)s can change these hours, after logging in. "
-            "The organizer can remove the answer, and add one for a guest."
-        )
-        raise PermissionDenied(message % {"name": old.name})
+        raise _build_locked_error(old)
     caller = credentials.caller
     if answer and old.owner and caller and not (caller.sees_all or caller.user_id == old.owner.id):
         _audit_other_user(old.owner.id)
@@ -184,15 +180,34 @@ def is_locked(participant: Participant, caller: Caller | None) -> bool:
     return not caller.sees_all and get_sharing_or_default(user).rule == SharingRule.NOBODY
 
 
+def can_get_key(participant: Participant) -> bool:
+    """Return False for marks that a login protects. They have an owner or a key, never both."""
+    return participant.is_user or not is_locked(participant, caller=None)
+
+
+def check_can_get_key(participant: Participant) -> None:
+    if not can_get_key(participant):
+        raise _build_locked_error(participant)
+
+
 def give_to_key(participant: Participant, key: str) -> Participant:
-    """Give a response a new key. Hours become a guest's, but a week stays its user's.
+    """Give a response a new key. Raises PermissionDenied unless it `can_get_key`.
 
     The subscription ends, because the links in its emails can decline. The user of a week keeps that of their account.
     """
+    check_can_get_key(participant)
     participant = replace(participant.without_owner(), key_digest=key_digests.of_key(key))
     if participant.is_user and participant.is_addressed_as(participant.email):
         return participant
     return replace(participant, notification_email="", language="", unsubscribed_digest="", unsubscribed_at=None)
+
+
+def _build_locked_error(participant: Participant) -> PermissionDenied:
+    message = gettext(
+        "Only %(name)s can change these hours, after logging in. "
+        "The organizer can remove the answer, and add one for a guest."
+    )
+    return PermissionDenied(message % {"name": participant.name})
 
 
 def _give_to_user(event: Event, participant: Participant, user: User, credentials: Credentials) -> Participant:

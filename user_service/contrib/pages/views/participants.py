@@ -23,6 +23,7 @@ from user_service.contrib.meetings.identifiers import generate_key
 from user_service.contrib.meetings.links import build_event_url
 from user_service.contrib.meetings.models import EventAggregate, Participant
 from user_service.contrib.meetings.permissions import Credentials
+from user_service.contrib.meetings.services.ownership import check_can_get_key
 from user_service.contrib.meetings.services.rsvp import attend, set_absence, undo_decline
 from user_service.contrib.notifications.services import subscriptions
 from user_service.contrib.pages import authentication
@@ -94,6 +95,8 @@ class ManageParticipantsView(ConfirmView):
 
     def _renew_link(self, aggregate: EventAggregate, name: str, credentials: Credentials) -> HttpResponse:
         event, participant = aggregate.event, aggregate.get_participant(name)
+        if participant:
+            check_can_get_key(participant)
         if not self.is_confirmed("renew"):
             text = gettext("With it, %(name)s can answer on any device. The link that %(name)s has now stops working.")
             confirmation = Confirmation(

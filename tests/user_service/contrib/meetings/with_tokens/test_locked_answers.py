@@ -40,12 +40,32 @@ def test_she_changes_her_hours_and_the_organizer_those_of_a_guest(poll, put, dor
     assert put(poll.key, name="Ben").status_code == 200
 
 
-def test_key_changes_her_hours_only_if_new_link_has_made_them_a_guests(api_request, poll, put):
-    is_week = poll.stored.get_participant("Dora").is_user
+@pytest.mark.parametrize("poll", [{"week": DORA}], indirect=True)
+def test_new_key_does_not_unlock_her_week(api_request, poll, put):
     key = api_request("POST", f"/events/{poll.id}/people/Dora/key", poll.key).json()["key"]
 
-    assert put(key).status_code == (403 if is_week else 200)
-    assert (LOCKED in read_text(open_browser(key).get(poll.path))) == is_week
+    assert put(key).status_code == 403
+    assert LOCKED in read_text(open_browser(key).get(poll.path))
+
+
+@pytest.mark.parametrize("poll", [{"free": ["2030-01-07.09"]}], indirect=True)
+def test_her_marks_get_no_new_key(api_request, poll):
+    before, organizer = poll.stored, open_browser(poll.key)
+
+    denied = api_request("POST", f"/events/{poll.id}/people/Dora/key", poll.key)
+    pages = [organizer.post(f"{poll.path}/people", {"renew": "Dora", "sure": sure}) for sure in ("", "renew")]
+
+    assert [response.status_code for response in (denied, *pages)] == [403, 403, 403]
+    assert denied.json()["detail"] == f"{LOCKED} The organizer can remove the answer, and add one for a guest."
+    assert poll.stored == before
+
+
+def test_new_link_is_offered_for_a_guest_and_a_week_only(poll):
+    guest, user = (read_text(open_browser(poll.key).get(f"{poll.path}?person={name}")) for name in ("Ben", "Dora"))
+
+    assert "New link for Ben" in guest
+    assert ("New link for Dora" in user) == poll.stored.get_participant("Dora").is_user
+    assert "Remove Dora" in user
 
 
 def test_organizers_key_does_not_change_the_hours_of_her_own_account(poll, put, ann):

@@ -218,8 +218,9 @@ def test_hours_that_replace_a_week_are_those_of_a_guest_with_open_access(poll, d
     [({"free": NINE}, "then belongs to no account", None), ({"week": DORA}, "stays theirs", DORA)],
     ids=["hours", "week"],
 )
-def test_new_link_makes_marked_hours_those_of_a_guest(api_request, poll, laptop, *, response, warning, owner):
+def test_new_link_hands_over_marks_with_open_access(api_request, poll, laptop, settings, *, response, warning, owner):
     save(laptop, poll.path, **response)
+    settings.IS_OPEN = True
     confirmation = open_browser(poll.key).post(f"{poll.path}/people", {"renew": "Dora"})
 
     key = api_request("POST", f"/events/{poll.id}/people/Dora/key", poll.key).json()["key"]
@@ -227,16 +228,6 @@ def test_new_link_makes_marked_hours_those_of_a_guest(api_request, poll, laptop,
     assert warning in read_text(confirmation)
     assert get_owner(poll) == owner
     assert "Dora (you)" in read_text(open_browser(key).get(poll.path))
-
-
-def test_open_form_of_the_organizer_does_not_take_back_the_hours_that_she_has_handed_over(poll, ann):
-    browser = open_browser(token=ann)
-    form = read_form(save(browser, poll.path, free=NINE))
-    poll.call("POST", "/people/Ann/key")
-
-    browser.post(poll.path, form)
-
-    assert get_owner(poll, "Ann") is None
 
 
 def test_presumed_owner_of_an_earlier_release_is_a_real_one_and_her_key_still_works(poll, laptop, bob, can_read):

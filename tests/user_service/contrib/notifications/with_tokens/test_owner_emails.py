@@ -189,15 +189,13 @@ def test_new_link_ends_the_subscription_of_a_guest_without_a_cancellation(poll, 
     assert (poll.stored.absent_participants, take_emails()) == ({}, [])
 
 
-def test_new_link_cancels_the_invitation_of_the_former_owner(poll, take_emails):
+def test_owner_of_marks_stays_invited_if_the_organizer_asks_for_a_new_link(api_request, poll, take_emails):
     poll.schedule()
-    link = get_link(*take_emails())
+    take_emails()
 
-    poll.call("POST", "/people/Dora/key")
+    api_request("POST", f"/events/{poll.id}/people/Dora/key", poll.key)
 
-    open_browser().post(link, {"remove": "Dora"})
-    [cancellation] = take_emails()
-    assert (cancellation["Subject"], poll.stored.absent_participants) == ("No longer invited: Lunch", {})
+    assert (take_emails(), list(poll.stored.recipients)) == ([], [DORA])
 
 
 @pytest.mark.parametrize("poll", [{"week": DORA}], indirect=True)

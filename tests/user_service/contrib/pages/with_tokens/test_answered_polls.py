@@ -33,7 +33,7 @@ def list_titles(polls, bob):
 def test_start_page_lists_his_responses_on_any_device_until_they_are_no_longer_his(polls, list_titles):
     assert list_titles("/start") == ["Lunch", "<b>Retro", "Party"]
 
-    polls[0].call("POST", "/people/Bob/key")
+    polls[0].call("DELETE", "/people/Bob")
     polls[1].call("DELETE", "")
 
     assert list_titles("/start") == ["Party"]
@@ -47,7 +47,7 @@ def test_sharing_setting_lists_the_polls_in_which_he_owns_an_answer(api_request,
     assert list_titles(WEEK_PAGE) == ["Lunch", "<b>Retro", "Party"]
     assert "your other meetings show there as gaps" in setting
     assert f'href="{polls[2].path}?person=Bobby"' in setting
-    polls[0].call("POST", "/people/Bob/key")
+    polls[0].call("DELETE", "/people/Bob")
     assert list_titles(WEEK_PAGE) == ["<b>Retro", "Party"]
 
 

@@ -227,7 +227,6 @@ def test_unmarked_hours_do_not_free_her_second_response(poll, root, reserved):
     "calls",
     [
         pytest.param([("DELETE", "/people/Dora")], id="removal"),
-        pytest.param([("POST", "/people/Dora/key")], id="new link"),
         pytest.param([("DELETE", "/slot")], id="reopening"),
         pytest.param([("DELETE", "")], id="deletion"),
     ],
@@ -240,15 +239,6 @@ def test_change_by_the_organizer_frees_her(poll, reserved, calls):
         poll.call(*call)
 
     assert reserved() == []
-
-
-@pytest.mark.parametrize("subscribed", [DORA, "eve@example.org"])
-def test_new_link_ends_her_emails(poll, subscribed):
-    edit_stored(poll, notification_email=subscribed)
-
-    poll.call("POST", "/people/Dora/key")
-
-    assert not poll.stored.recipients
 
 
 def test_declines_and_skipped_dates_free_her(poll, dora, reserved):

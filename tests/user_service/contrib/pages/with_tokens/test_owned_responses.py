@@ -87,16 +87,6 @@ def test_only_that_user_with_the_scope_self_has_access(phone, dora, bob, create_
     assert [can_save(token) for token in tokens] == [True, False, False, False]
 
 
-def test_guest_in_the_form_of_the_organizer_is_not_tied_to_her_after_a_new_link(poll, ann):
-    browser = open_browser(token=ann)
-    save(browser, poll.path, week=ANN)
-    save(browser, poll.path, name="Eve", sure="renamed", free=NINE)
-
-    poll.call("POST", "/people/Eve/key")
-
-    assert "Eve (you)" not in read_text(browser.get(poll.path))
-
-
 def test_organizer_keeps_a_response_that_a_program_has_added(poll, ann, root):
     poll.call("PUT", "/people/Ann", {"email": ANN}, key=root)
 
@@ -178,11 +168,11 @@ def test_delete_user_keeps_the_owners_of_other_responses(poll, phone, dora, bob,
     assert can_save(dora)
 
 
-def test_new_link_hands_over_the_hours_of_the_organizer(poll, ann):
+def test_organizer_gets_no_key_for_her_own_hours(api_request, poll, ann):
     browser = open_browser(token=ann)
     save(browser, poll.path, week=ANN)
     save(browser, poll.path, free=NINE)
 
-    poll.call("POST", "/people/Ann/key")
+    assert api_request("POST", f"/events/{poll.id}/people/Ann/key", ann).status_code == 403
 
-    assert "Ann (you)" not in read_text(browser.get(poll.path))
+    assert "Ann (you)" in read_text(browser.get(poll.path))
