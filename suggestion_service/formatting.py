@@ -70,11 +70,11 @@ def format_series_schedule(series: SeriesSummary, repeat: str, tz: ZoneInfo) -> 
 def format_series_attendance(series: SeriesSummary) -> str:
     if not series.complete_count:
         return gettext("Someone is missing each time.")
-    if series.complete_count == series.meetings_count:
+    if series.complete_count == series.dates_count:
         if series.has_optional_absences:
             return gettext("Everyone who must come is free each time.")
         return gettext("Everyone can come each time.")
-    counts = {"complete": series.complete_count, "count": series.meetings_count}
+    counts = {"complete": series.complete_count, "count": series.dates_count}
     if series.has_optional_absences:
         return gettext("Everyone who must come is free on %(complete)s of %(count)s dates.") % counts
     return gettext("Everyone can come on %(complete)s of %(count)s dates.") % counts

@@ -111,6 +111,10 @@ class SeriesSummary:
     skipped_absences: Mapping[str, list[date]]
     local_times: Mapping[ZoneInfo, list[int]]
 
+    @property
+    def dates_count(self) -> int:
+        return self.meetings_count + len(self.skipped)
+
 
 @dataclass(frozen=True, slots=True)
 class Suggestions:

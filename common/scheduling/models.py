@@ -31,7 +31,7 @@ class AvailabilityQuery:
 
     Attributes:
         attendees: Sorted emails. Each email is in only one of `attendees`, `optional_attendees` and `pools`.
-        quorum: How many of `attendees` are enough. None means that the event decides.
+        quorum: How many of `attendees` are enough. None means that the event decides. See also `date_quorum`.
         window: The time to search. A `WindowRequest` still depends on the attendees' time zone, or on the event.
         include_names: Whether the result lists attendees, or only counts them.
         include_attendance: Whether the result reports who is available in each interval.
@@ -39,6 +39,7 @@ class AvailabilityQuery:
         buffer: Minutes that attendees need between this meeting and their other meetings.
         event_id: An event whose participants are the attendees.
         booking_id: A booking that is being rescheduled, so its own time does not count as busy.
+        has_default_quorum: Whether neither the request nor an event has set `quorum`.
     """
 
     attendees: list[str]
@@ -52,6 +53,7 @@ class AvailabilityQuery:
     buffer: int = 0
     event_id: str | None = None
     booking_id: str | None = None
+    has_default_quorum: bool = False
 
     @property
     def pool_attendees(self) -> list[str]:
@@ -60,6 +62,11 @@ class AvailabilityQuery:
     @property
     def all_attendees(self) -> list[str]:
         return self.attendees + self.optional_attendees + self.pool_attendees
+
+    @property
+    def has_custom_quorum(self) -> bool:
+        """Whether the result would differ without `min_attendees`. A single meeting needs all attendees anyway."""
+        return not self.has_default_quorum and (bool(self.repeat) or self.quorum != len(self.attendees))
 
     def without(self, emails: Collection[str]) -> Self:
         """Return the query without these required or optional attendees. The quorum is lowered if necessary."""
@@ -115,6 +122,14 @@ class ResolvedQuery(AvailabilityQuery):
     quorum: int
     window: Window
     event: EventDetails | None = None
+
+    @property
+    def date_quorum(self) -> int:
+        """How many attendees each date of a series needs. At least one of its dates must also meet `quorum`.
+
+        A series rarely suits a whole team on every date, so by default one is enough. A pair needs both.
+        """
+        return 1 if self.has_default_quorum and len(self.attendees) > self.quorum else self.quorum
 
     def build_quorums(self, index: AttendeeIndex, required: Sequence[str] = ()) -> list[Quorum]:
         """Return the conditions for a meeting: all of `required`, enough attendees, and enough of each pool."""

@@ -2,6 +2,7 @@
 
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import replace
 from fractions import Fraction
 from functools import reduce
 from math import isqrt
@@ -102,7 +103,7 @@ def find_series(common_time: CommonTime, criteria: Criteria) -> list[SeriesSugge
     selected = list(best_by_day.values())
     # A quorum of one lets attendees miss dates, not the whole series. A higher quorum states who is enough, and the
     # participants of an event are not required.
-    if common_time.query.quorum == 1 and not common_time.query.event:
+    if common_time.query.date_quorum == 1 and not common_time.query.event:
         selected = _omit_less_complete(selected, evaluator)
     selected = selected[: criteria.limit]
     if criteria.as_ranges:
@@ -202,9 +203,10 @@ class _SeriesEvaluator:
         self._preferred = self.attendance
         if common_time.preferred:
             self._preferred = attendance_by_start(common_time.preferred, occurrences)
-        quorums = common_time.build_quorums()
+        self._series_quorums = common_time.build_quorums()
+        date_quorums = replace(query, quorum=query.date_quorum).build_quorums(index, common_time.required)
         self._feasible = {
-            start for start, meeting in self.attendance.items() if meets_quorums(meeting.present, quorums)
+            start for start, meeting in self.attendance.items() if meets_quorums(meeting.present, date_quorums)
         }
 
         # Hundreds of time zones share a few dozen sequences of UTC offsets.
@@ -219,7 +221,7 @@ class _SeriesEvaluator:
         meetings = [self.attendance[start] for start in starts if start in self._feasible]
         for pool in self._pools:
             meetings = _assign_pool(meetings, pool)
-        if not meetings:
+        if not any(meets_quorums(meeting.present, self._series_quorums) for meeting in meetings):
             return None
         meeting_starts = {meeting.start for meeting in meetings}
         return SeriesSuggestion(meetings, [self.attendance[start] for start in starts if start not in meeting_starts])

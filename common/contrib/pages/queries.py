@@ -137,11 +137,10 @@ def build_modified_query_string(form: AvailabilityQueryForm, query: Availability
     params = form.to_query_dict()
     params.setlist("attendees", pack_emails(query.attendees))
     params.setlist("optional_attendees", pack_emails(query.optional_attendees))
-    # A single meeting needs all attendees by default, so that quorum is omitted. A series has a different default.
-    if query.quorum == len(query.attendees) and not params.get("repeat"):
-        params.pop("min_attendees", None)
-    else:
+    if query.has_custom_quorum:
         params["min_attendees"] = str(query.quorum)
+    else:
+        params.pop("min_attendees", None)
     for name, value in overrides.items():
         params[name] = value
     return encode_params(params)

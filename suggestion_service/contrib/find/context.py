@@ -81,11 +81,8 @@ def build_result_context(form: FindForm, suggestions: Suggestions, visitor: Visi
     ranges = [_build_range(form, suggestions, meeting, title, visitor) for meeting in suggestions.meetings]
     series_list = [_build_series(form, suggestions, series, title, visitor) for series in suggestions.series]
     found = ranges or series_list
-    # By default, a series needs one attendee, and a single meeting needs all.
-    has_custom_quorum = query.quorum > 1 if suggestions.series else query.quorum < len(query.attendees)
     return {
         "query": query,
-        "has_custom_quorum": has_custom_quorum,
         "criteria": criteria,
         "people": format_attendees(query.attendees, names),
         "attendee_names": list(get_display_names(query.attendees, names).values()),
@@ -286,7 +283,7 @@ def _build_series(
         "schedule": formatting.format_series_schedule(series, repeat, tz),
         "starts": [build_option(minute) for minute in starts],
         "attendance": formatting.format_series_attendance(series),
-        "is_complete": series.complete_count == series.meetings_count,
+        "is_complete": series.complete_count == series.dates_count,
         "absences": [_build_absence(form, query, series, absentee) for absentee in absentees],
         "skipped": _build_date_links(form, query, series.skipped),
         "local_times": formatting.format_local_times(series, tz),

@@ -85,7 +85,8 @@ def build_week_query_string(form: FindForm, query: ResolvedQuery, day: date) -> 
         form, query, start=monday.isoformat(), end=(monday + 7 * DAY).isoformat()
     )
     params = QueryDict(query_string, mutable=True)
-    del params["repeat"], params["min_attendees"]
+    del params["repeat"]
+    params.pop("min_attendees", None)
     return _encode_new_search(params)
 
 

@@ -159,7 +159,7 @@ def team(store_user, users, availability):
 
 
 def test_series_lists_absences_and_changes_of_local_time(team, suggest):
-    result = suggest(*team, repeat="weekly", **SPRING)
+    result = suggest(*team, repeat="weekly", min_attendees=1, **SPRING)
 
     assert (result["repeat"], result["prefer"], result["align"]) == ("weekly", "best", 15)
     assert result["suggestions"] == [
@@ -190,7 +190,9 @@ def test_series_lists_absences_and_changes_of_local_time(team, suggest):
 
 
 def test_command_prints_a_series_as_text(team):
-    output = call("suggest", *team, "--repeat", "weekly", *(f"--{name}={value}" for name, value in SPRING.items()))
+    options = SPRING | {"repeat": "weekly", "min-attendees": 1}
+
+    output = call("suggest", *team, *(f"--{name}={value}" for name, value in options.items()))
 
     assert output.out.splitlines() == [
         "Tuesdays, 15:00 to 16:00 (Europe/Berlin)",

@@ -8,6 +8,7 @@ from tests.support.system.commands import call
 from tests.support.users.factories import ALWAYS
 
 SPRING = {"repeat": "weekly", "timezone": "Europe/Berlin", "start": "2030-02-18", "end": "2030-04-15"}
+SPRING_IN_UTC = SPRING | {"timezone": "UTC"}
 WORKDAYS = DAYS[:5]
 
 
@@ -73,5 +74,69 @@ def test_higher_quorum_keeps_series_without_an_attendee(suggest, store_user, the
     assert len(suggest(*therapy, room, min_attendees=2, limit=7, **SPRING)["suggestions"]) == 7
 
 
-def test_first_meeting_finds_a_series_that_would_be_omitted(suggest, therapy):
-    assert list_days(suggest(*therapy, first_meeting="2030-02-24T10:00", **SPRING)) == ["sunday"]
+def test_first_meeting_finds_a_series_that_would_be_omitted(suggest, store_user, therapy):
+    room = store_user("room", *ALWAYS)
+
+    assert list_days(suggest(*therapy, room, first_meeting="2030-02-24T10:00", **SPRING)) == ["sunday"]
+
+
+@pytest.mark.parametrize("others", [None, "optional_attendees", "pools"])
+def test_series_for_two_skips_the_dates_that_one_of_them_misses(store_user, client, users, availability, others):
+    ann, bob, room = store_user("ann", "monday 09-10"), store_user("bob", "monday 09-10"), store_user("room", *ALWAYS)
+    put_resource(users, ann, "overrides/2030-03-04", {"intervals": []})
+    with_room = {"optional_attendees": [room], "pools": [{"attendees": [room]}]}
+    query = {"attendees": [ann, bob], **SPRING_IN_UTC, **({others: with_room[others]} if others else {})}
+
+    [series] = client.post("/suggestions", query, format="json").json()["suggestions"]
+
+    assert (series["skipped"], series["absences"], series["meetings_count"]) == (["2030-03-04"], {}, 7)
+
+
+def test_command_does_not_say_each_time_if_a_date_is_skipped(store_user, users, availability):
+    ann, bob = store_user("ann", "monday 09-10"), store_user("bob", "monday 09-10")
+    put_resource(users, ann, "overrides/2030-03-04", {"intervals": []})
+
+    output = call("suggest", ann, bob, *(f"--{name}={value}" for name, value in SPRING_IN_UTC.items()))
+
+    assert output.out.splitlines()[1:3] == [
+        "  Everyone can come on 7 of 8 dates.",
+        "  No meeting, because too few can come: 4 Mar",
+    ]
+
+
+@pytest.mark.parametrize("count", [2, 3])
+def test_attendees_who_never_overlap_get_a_series_only_with_a_quorum_of_one(store_user, suggest, count):
+    attendees = [store_user(day, f"{day} 09-17") for day in WORKDAYS[:count]]
+
+    result = suggest(*attendees, **SPRING_IN_UTC)
+
+    assert (result["suggestions"], result["empty_reason"]) == ([], "no_overlap")
+    assert list_days(suggest(*attendees, min_attendees=1, **SPRING_IN_UTC)) == ["monday"]
+
+
+def test_larger_group_keeps_the_dates_that_only_one_can_attend(store_user, suggest, users):
+    ann, bob, cyd = (store_user(name, "monday 09-10") for name in ("ann", "bob", "cyd"))
+    for email in (ann, bob):
+        put_resource(users, email, "overrides/2030-03-04", {"intervals": []})
+
+    [series] = suggest(ann, bob, cyd, **SPRING_IN_UTC)["suggestions"]
+
+    assert (series["skipped"], series["absences"]) == ([], {ann: ["2030-03-04"], bob: ["2030-03-04"]})
+
+
+def test_series_of_one_does_not_displace_one_in_which_two_meet(store_user, suggest, users):
+    ann, bob, cyd = store_user("ann", "monday 09-10"), store_user("bob"), store_user("cyd")
+    for email in (bob, cyd):
+        put_resource(users, email, "overrides/2030-03-04", {"intervals": [{"start": "14:00", "end": "15:00"}]})
+
+    [series] = suggest(ann, bob, cyd, **SPRING_IN_UTC)["suggestions"]
+
+    assert series["start"] == "2030-03-04T14:00:00+00:00"
+
+
+def test_larger_group_is_told_if_its_overlap_is_too_short(store_user, suggest):
+    attendees = [store_user("ann", "monday 09-11"), store_user("bob", "monday 10-12"), store_user("cyd")]
+
+    result = suggest(*attendees, duration=120, **SPRING_IN_UTC)
+
+    assert (result["empty_reason"], result["longest_minutes"]) == ("too_short", 60)

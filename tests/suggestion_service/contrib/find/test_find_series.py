@@ -39,7 +39,7 @@ def links(page, text):
 
 
 def test_page_names_dates_that_attendees_miss_and_finds_others_for_them(team):
-    page = find(attendees=team[:2], repeat="weekly", **WINTER)
+    page = find(attendees=team[:2], min_attendees="1", repeat="weekly", **WINTER)
 
     assert "Tuesdays, 16:00 to 17:00" in page
     assert "Everyone can come on 7 of 8 dates." in page
@@ -89,12 +89,21 @@ def test_calendar_of_a_series_stays_the_same_when_another_becomes_better(team, u
 
 
 def test_calendar_of_a_series_skips_the_dates_on_which_too_few_can_come(team):
-    page = find(attendees=team[:2], min_attendees="2", repeat="weekly", **WINTER)
+    page = find(attendees=team[:2], repeat="weekly", **WINTER)
 
-    assert "Everyone can come each time." in page
+    assert "Everyone can come on 7 of 8 dates." in page
+    assert "with at least" not in page
     assert links(page, "5 Feb")  # Ann has a day off: no meeting
     (address,) = links(page, "Add to my calendar")
     assert "EXDATE;TZID=Europe/Berlin:20300205T160000" in Client().get(address).text
+
+
+def test_calendar_of_a_larger_group_keeps_the_dates_that_only_one_can_attend(team):
+    address, *_ = links(find(attendees=team, repeat="weekly", **WINTER), "Add to my calendar")
+
+    calendar = Client().get(address).text
+    assert "DTSTART;TZID=Europe/Berlin:20300108T160000" in calendar
+    assert "EXDATE" not in calendar
 
 
 def test_series_is_booked_for_those_who_can_come_at_all(team, store_user, settings):
