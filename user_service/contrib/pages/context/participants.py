@@ -1,6 +1,6 @@
 """The list of participants on the event page."""
 
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 from datetime import datetime
 from urllib.parse import urlencode
@@ -27,13 +27,20 @@ class ParticipantRow:
     edit_query: str
     is_outdated: bool  # the event has hours that the participant has not responded to
     conflict_label: str  # says that the participant is expected, but no longer free
+    is_undelivered: bool  # the mail server has rejected their invitation
     is_required: bool
     is_visitor: bool
     can_edit: bool
 
 
 def build_participant_rows(
-    aggregate: EventAggregate, credentials: Credentials, conflicts: Conflicts, tz: ZoneInfo, now: datetime
+    aggregate: EventAggregate,
+    credentials: Credentials,
+    conflicts: Conflicts,
+    tz: ZoneInfo,
+    now: datetime,
+    *,
+    undelivered_names: Collection[str],
 ) -> list[ParticipantRow]:
     """Return a row for each participant.
 
@@ -57,11 +64,12 @@ def build_participant_rows(
         declined_dates = [day.label for day in dates if day.value in absences]
         is_visiting_organizer = is_visitor and is_organizer
         conflict_label = _format_conflict(event, conflicts.get(participant.name, ()), tz)
+        is_undelivered = participant.name in undelivered_names
 
         labels = []
         if participant is organizer:
             labels.append(gettext("Organizer"))
-        elif event.is_booking and not declined_dates and not conflict_label and not is_visiting_organizer:
+        elif event.is_booking and not (declined_dates or conflict_label or is_undelivered or is_visiting_organizer):
             labels.append(gettext("Invited"))
         if declined_dates:
             labels.append(gettext("Not attending %(dates)s") % {"dates": format_truncated_list(declined_dates)})
@@ -80,6 +88,7 @@ def build_participant_rows(
                 edit_query=urlencode({"person": participant.name}),
                 is_outdated=is_outdated,
                 conflict_label=conflict_label,
+                is_undelivered=is_undelivered,
                 is_required=is_required,
                 is_visitor=is_visitor,
                 can_edit=can_edit,

@@ -76,7 +76,8 @@ async function refresh() {
   const eventResponse = await fetch(eventData.source, { headers: { Accept: "application/json" } }).catch(() => null);
   if (eventResponse?.status === 404) return showEnd();
   const version = eventResponse?.ok && eventResponse.headers.get("ETag").replace("W/", "");
-  const isOutdated = ({ id }) => versionById.get(id) !== version;
+  // The ETag does not cover whether invitations are delivered.
+  const isOutdated = ({ id, dataset }) => versionById.get(id) !== version || "sending" in dataset;
   if (!version || !(getLiveSections().some(isOutdated) || getNotice(document))) return;
 
   const requestedAt = performance.now();
