@@ -4,6 +4,7 @@ from collections.abc import Sequence
 from typing import Any
 
 from django.http import Http404
+from django.utils.http import parse_header_parameters
 from rest_framework.exceptions import NotAcceptable
 from rest_framework.negotiation import DefaultContentNegotiation
 from rest_framework.renderers import BaseRenderer
@@ -40,12 +41,17 @@ class ContentNegotiation(DefaultContentNegotiation):
         if requested_format == "":
             raise Http404
         try:
-            return super().select_renderer(request, renderers, format_suffix)
+            renderer, media_type = super().select_renderer(request, renderers, format_suffix)
         except NotAcceptable:
             if not requested_format:
                 raise
             renderer = self.filter_renderers(renderers, requested_format)[0]
             return renderer, renderer.media_type
+        try:
+            parse_header_parameters(media_type)  # as the renderer will
+        except ValueError:  # REST framework has copied the parameters of a wildcard without their quotes
+            return renderer, renderer.media_type
+        return renderer, media_type
 
 
 def wants_html(request: Request) -> bool:

@@ -71,6 +71,14 @@ def test_media_type_that_django_cannot_parse_is_unsupported(server, name, method
     assert fetch_status(server, method, path, f"{name}: application/json; {parameter}".encode()) == status
 
 
+@pytest.mark.parametrize("media_type", ["*/*", "application/*", "application/json", "text/*"])
+@pytest.mark.parametrize(("path", "status"), [("/users", 200), ("/users?format=json", 200), ("/users?limit=x", 400)])
+def test_quoted_parameter_of_accept_is_only_text(server, media_type, path, status):
+    header = f"""Accept: {media_type}; a="1;b*=bogus''%41\""""
+
+    assert fetch_status(server, "GET", path, header.encode()) == status
+
+
 @pytest.mark.parametrize("encoding", ["gzip", "deflate, gzip", "x", "\xff", "identity, gzip"])
 def test_compressed_bodies_return_415(server: Service, encoding: str) -> None:
     response = requests.post(
