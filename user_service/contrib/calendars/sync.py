@@ -48,6 +48,7 @@ from user_service.contrib.calendars.models import (
 from user_service.contrib.calendars.sandbox import files
 from user_service.contrib.calendars.sandbox.clients import caldav, feed, http, oauth, oauth_busy_times
 from user_service.contrib.calendars.sandbox.exceptions import (
+    ACCESS_DENIED,
     NOT_LISTED,
     OUT_OF_MEMORY,
     SELECTION_GONE,
@@ -82,9 +83,10 @@ OVERSIZED_MINUTES = 7 * DAY_MINUTES  # after this time, the whole window is trie
 
 # The errors of those limits that a shorter window can keep.
 _WINDOW_LIMITS = (TOO_MANY_BUSY_TIMES, format_time_limit_error(CPU_SECONDS), OUT_OF_MEMORY, caldav.TOO_LARGE)
-# The same for a CalDAV query that is too slow or breaks off. That may also be chance, so it is repeated sooner.
+# The same for a CalDAV query that is too slow, breaks off, or is denied, as one beyond the server's `max-date-time` is
+# (RFC 4791, section 5.2.7). These can also have passing causes, so the whole window is tried again sooner.
 _SANDBOX_TIMEOUT = format_time_limit_error(caldav.CALDAV_TIMEOUT_SECONDS)
-_QUERY_FAILURES = (TIMED_OUT, UNREACHABLE, _SANDBOX_TIMEOUT)
+_QUERY_FAILURES = (TIMED_OUT, UNREACHABLE, ACCESS_DENIED, _SANDBOX_TIMEOUT)
 
 SERVER_BUSY = "W2Meet was too busy to read it, and will try again soon."
 

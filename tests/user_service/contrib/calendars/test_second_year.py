@@ -2,6 +2,7 @@
 
 import json
 import re
+from datetime import datetime
 
 import django_redis
 import pytest
@@ -37,6 +38,10 @@ NEAR_AND_FAR = [interval(0, 1), interval(FAR_HOURS, FAR_HOURS + 1)]
 HALF_HOURLY = calendar(event(0, 0.25, "RRULE:FREQ=MINUTELY;INTERVAL=30"))
 HOME = "/remote.php/dav/calendars/ann@example.org/"
 UNAVAILABLE = respond_with_error("503 Service Unavailable", {"code": "serviceNotAvailable"})
+# RFC 4791, section 7.8
+BEYOND_MAX_DATE = respond_with(
+    f"<error {dav.NAMESPACES}><C:max-date-time/></error>".encode(), "403 Forbidden", "application/xml"
+)
 
 
 @pytest.fixture
@@ -156,10 +161,11 @@ def test_caldav_server_that_times_out_for_732_days_is_read_for_400(client, nextc
 
 
 @pytest.mark.parametrize("names", [["team"], ["work", "team"]], ids=["one calendar", "all calendars"])
-def test_caldav_query_that_breaks_off_costs_only_the_second_year_for_some_hours(client, nextcloud, names):
+@pytest.mark.parametrize("failure", [close_connection, BEYOND_MAX_DATE], ids=["broken off", "max-date-time"])
+def test_caldav_query_that_fails_costs_only_the_second_year_for_some_hours(client, nextcloud, names, failure):
     working = dict(nextcloud.routes)
     for name in names:
-        fail_for_second_year(nextcloud, name, close_connection)
+        fail_for_second_year(nextcloud, name, failure)
 
     add_account(client, nextcloud)
 
@@ -170,6 +176,15 @@ def test_caldav_query_that_breaks_off_costs_only_the_second_year_for_some_hours(
     with later(hours=7):
         sync_due()
         assert not is_blocked(client, 402)
+
+
+def test_caldav_calendar_that_is_denied_for_any_period_is_reported(client, nextcloud):
+    nextcloud.routes[f"REPORT {HOME}team/"] = respond_with(b"", "403 Forbidden")
+
+    add_account(client, nextcloud)
+
+    [missing] = get_work_calendar(client)["missing"]
+    assert missing["reason"] == "127.0.0.1 denies access to this address."
 
 
 def test_outage_of_a_caldav_server_does_not_cost_the_second_year(client, nextcloud):
@@ -251,3 +266,55 @@ def test_error_in_the_second_year_costs_only_that_year_for_some_hours(client, re
     with later(hours=7):
         sync_due()
         assert (busy(client), is_blocked(client, 430)) == (NEAR_AND_FAR, False)
+
+
+def fail_google_beyond(google, days, calendar_id, reason):
+    """Report an error for one calendar in each query that reaches beyond these days."""
+    behave = google.behave
+
+    def fail_or_behave(connection):
+        is_query = google.paths[-1] == google.api_path
+        if is_query and datetime.fromisoformat(google.received[-1].json["timeMax"]) > NINE + days * 24 * HOUR:
+            google.errors[calendar_id] = reason
+        behave(connection)
+        google.errors.pop(calendar_id, None)
+
+    google.behave = fail_or_behave
+
+
+@pytest.mark.parametrize("reason", ["internalError", "notFound"])
+@pytest.mark.parametrize("days", [403, 500])
+def test_error_of_a_google_calendar_in_the_second_year_only_ends_the_window(client, google, days, reason):
+    working = google.behave
+    fail_google_beyond(google, days, "primary", reason)
+
+    work = connect(client, google)
+
+    assert (work["state"], work["missing"]) == ("ok", [])
+    assert [is_blocked(client, ahead) for ahead in (390, days + 10)] == [False, True]
+    assert count_requests_of_a_sync(client, google) == 1
+    google.behave = working
+    with later(hours=7):
+        sync_due()
+        assert (busy(client), is_blocked(client, 722)) == (NEAR_AND_FAR, False)
+
+
+def test_error_of_a_google_calendar_in_the_first_year_is_reported(client, google):
+    fail_google_beyond(google, 380, "primary", "internalError")
+
+    assert len(connect(client, google)["missing"]) == 1
+
+
+def test_invalid_response_of_google_in_the_second_year_only_ends_the_window(client, google):
+    google.next[google.api_path] = [*[None] * 7, respond_with({"calendars": []})]
+
+    work = connect(client, google)
+
+    assert (work["state"], work["missing"]) == ("ok", [])
+    assert [is_blocked(client, days) for days in (390, 430)] == [False, True]
+
+
+def test_google_holidays_do_not_end_the_window(client, google):
+    connect(client, google, calendars=["primary", "en.german#holiday@group.v.calendar.google.com"])
+
+    assert (busy(client), is_blocked(client, 722)) == (NEAR_AND_FAR, False)

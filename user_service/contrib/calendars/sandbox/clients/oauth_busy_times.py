@@ -4,7 +4,7 @@ import time
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from datetime import datetime
-from itertools import chain
+from itertools import chain, pairwise
 from typing import Any, NamedTuple, TypedDict
 from urllib.parse import quote
 from zoneinfo import ZoneInfo
@@ -126,20 +126,26 @@ def _fetch_google(
     """Query all calendars together, GOOGLE_QUERY_MINUTES at a time.
 
     An error in the first query is raised. After an error in a later one, the result covers only the time before it.
+    So it does if a single calendar starts to fail beyond MIN_WINDOW_MINUTES.
     """
     busy_by_id = dict(previous_busy)
     items = [{"id": calendar_id} for calendar_id in previous_busy]
-    for start in range(options.start, options.end, GOOGLE_QUERY_MINUTES):
-        end = min(start + GOOGLE_QUERY_MINUTES, options.end)
+    middle = min(options.start + MIN_WINDOW_MINUTES, options.end)
+    starts = [*range(options.start, middle, GOOGLE_QUERY_MINUTES), *range(middle, options.end, GOOGLE_QUERY_MINUTES)]
+    for start, end in pairwise([*starts, options.end]):
         query = {"timeMin": _format_minute(start), "timeMax": _format_minute(end), "items": items}
         try:
             response = client.fetch_json("POST", client.app.api_url, json=query)
-        except SyncError:
+            results = {calendar_id: _parse_google_busy_times(response, calendar_id) for calendar_id in busy_by_id}
+        except (SyncError, *_MALFORMED_JSON_ERRORS):
             if start == options.start:
                 raise
             break
+        has_new_error = any(error and calendar_id not in fetched.errors for calendar_id, (_, error) in results.items())
+        if has_new_error and start >= middle:
+            break
         for calendar_id, old_busy in busy_by_id.items():
-            new_busy, error = _parse_google_busy_times(response, calendar_id)
+            new_busy, error = results[calendar_id]
             if error:
                 fetched.errors.setdefault(calendar_id, error)
             if new_busy is None:
