@@ -14,7 +14,7 @@ from user_service.contrib.calendars.sandbox.clients.http import (
     NetworkPolicy,
     normalize_url,
 )
-from user_service.contrib.calendars.sandbox.exceptions import SIZE_REMEDY, SyncError
+from user_service.contrib.calendars.sandbox.exceptions import SIZE_REMEDY
 from user_service.contrib.calendars.sandbox.files import MAX_FILE_BYTES
 
 MAX_VALIDATOR_LENGTH = 1024
@@ -44,7 +44,7 @@ def fetch_feed(policy: NetworkPolicy, url: str, etag: str, last_modified: str) -
         headers["If-None-Match"] = etag
     if last_modified:
         headers["If-Modified-Since"] = last_modified
-    response = _fetch_with_webcal_fallback(policy, url, headers)
+    response = _fetch_url(policy, url, headers)
     if response.status == HTTPStatus.NOT_MODIFIED and (etag or last_modified):
         return [etag, last_modified, ""], []
     response.raise_for_status()
@@ -68,19 +68,12 @@ def _hash_feed(content: bytes) -> str:
     return digest.hexdigest()
 
 
-def _fetch_with_webcal_fallback(policy: NetworkPolicy, url: str, headers: Mapping[str, str]) -> FetchResponse:
-    """Send a GET. A `webcal` URL is tried over HTTPS first, and over HTTP if that cannot connect."""
-    try:
-        return _fetch_url(policy, url, headers)
-    except HostUnreachable as https_error:
-        if not url.lower().startswith("webcal:"):
-            raise
-        try:
-            return _fetch_url(policy, f"http:{url.partition(':')[2]}", headers)
-        except SyncError:
-            raise https_error from None
-
-
 def _fetch_url(policy: NetworkPolicy, url: str, headers: Mapping[str, str]) -> FetchResponse:
-    url, credentials = normalize_url(url)
-    return Fetcher(policy, url, credentials, FEED_LIMITS).fetch("GET", url, headers)
+    """Send a GET. `webcal` means HTTPS only: whoever can block that must not get the secret URL in plain text."""
+    normalized_url, credentials = normalize_url(url)
+    try:
+        return Fetcher(policy, normalized_url, credentials, FEED_LIMITS).fetch("GET", normalized_url, headers)
+    except HostUnreachable as exc:
+        if url.lower().startswith("webcal:"):
+            exc.reason += " A server without TLS needs an http: link, which is not encrypted."
+        raise

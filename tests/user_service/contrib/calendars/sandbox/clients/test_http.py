@@ -43,6 +43,7 @@ from user_service.contrib.calendars.sandbox.files import MAX_FILE_BYTES
 
 CALENDAR = b"BEGIN:VCALENDAR\r\nEND:VCALENDAR\r\n"
 SECRET = "private-7c1d"
+NEEDS_HTTP = "A server without TLS needs an http: link, which is not encrypted."
 OPEN = NetworkPolicy((ip_network("127.0.0.1/32"),))
 HEAD = b"HTTP/1.1 200 OK\r\n"
 
@@ -538,10 +539,27 @@ def test_webcal_means_https(secure: StubServer, certificate: Path, monkeypatch: 
         assert fetch_feed(f"{scheme}://127.0.0.1:{port(secure)}/").content == CALENDAR
 
 
-def test_webcal_falls_back_to_http_where_there_is_no_tls(stub_server: StubServer) -> None:
-    assert fetch_feed(f"WebCal://127.0.0.1:{port(stub_server)}/a").content == CALENDAR
-    for scheme in ("https", "webcals"):
-        assert failure(f"{scheme}://127.0.0.1:{port(stub_server)}/a") == "127.0.0.1 has no valid certificate."
+@pytest.mark.parametrize(
+    ("scheme", "remedy"),
+    [("WebCal", f" {NEEDS_HTTP}"), ("webcals", ""), ("https", "")],
+    ids=["webcal", "webcals", "https"],
+)
+def test_secret_link_is_not_sent_to_a_server_without_tls(stub_server, scheme, remedy):
+    reason = failure(f"{scheme}://127.0.0.1:{port(stub_server)}/{SECRET}")
+
+    assert (reason, stub_server.received) == (f"127.0.0.1 has no valid certificate.{remedy}", [])
+
+
+def test_webcal_server_that_refuses_the_connection_may_need_an_http_link():
+    with closed_port() as url:
+        assert failure(url.replace("http:", "webcal:")).endswith(NEEDS_HTTP)
+
+
+def test_webcal_server_that_responds_over_tls_needs_no_http_link(secure, certificate, monkeypatch):
+    monkeypatch.setenv("REQUESTS_CA_BUNDLE", str(certificate))
+    secure.behave = respond_with(b"", "404 Not Found")
+
+    assert failure(f"webcal://127.0.0.1:{port(secure)}/") == "127.0.0.1 has nothing at this address."
 
 
 def test_certificate_must_name_the_host(secure: StubServer, certificate: Path, resolver: Resolver) -> None:
