@@ -27,6 +27,7 @@ from common.exceptions import (
     ServiceUnavailable,
 )
 from common.monitoring import downstream
+from common.monitoring.causes import find_cause
 from common.monitoring.health import HEALTHY, UNHEALTHY
 
 CONNECT_SECONDS = 0.5
@@ -123,7 +124,7 @@ class ServiceClient:
                 except requests.ConnectTimeout:
                     pass  # the replica may be gone; the retry can reach another one
                 except requests.RequestException as exc:
-                    if not _was_caused_by(exc, IncompleteRead, *_CONNECTION_CLOSED_ERRORS):
+                    if not find_cause(exc, IncompleteRead, *_CONNECTION_CLOSED_ERRORS):
                         raise
                     self._adapter.close()  # the other pooled connections may be just as stale
                 return self._send_once(method, path, timeout, body, headers)
@@ -182,10 +183,10 @@ class ServiceClient:
         return DownstreamClientError(status, problem, headers)
 
     def _build_transport_error(self, exc: BaseException, timeout: float) -> APIProblem:
-        timed_out = isinstance(exc, gevent.Timeout) or _was_caused_by(exc, TimeoutError, requests.ReadTimeout)
+        timed_out = isinstance(exc, gevent.Timeout) or find_cause(exc, TimeoutError, requests.ReadTimeout)
         if timed_out and not isinstance(exc, requests.ConnectTimeout):
             return GatewayTimeout(f"{self.name} did not answer within {timeout:g} s.")
-        is_protocol_error = _was_caused_by(exc, HTTPException) and not _was_caused_by(exc, *_CONNECTION_CLOSED_ERRORS)
+        is_protocol_error = find_cause(exc, HTTPException) and not find_cause(exc, *_CONNECTION_CLOSED_ERRORS)
         if isinstance(exc, requests.ConnectionError) and not is_protocol_error:
             return ServiceUnavailable(f"{self.name} cannot be reached.")
         return BadGateway(f"{self.name} answered with something that is not HTTP.")
@@ -195,10 +196,3 @@ class ServiceClient:
 def _prepare_request(method: str, url: str) -> requests.PreparedRequest:
     # Preparing a request takes ten times as long as copying one.
     return requests.Request(method, url, {"Accept": _JSON_MEDIA_TYPE, "Accept-Encoding": "identity"}).prepare()
-
-
-def _was_caused_by(exc: BaseException | None, *error_classes: type[BaseException]) -> bool:
-    """Search the exception chain, because urllib3 wraps socket errors."""
-    while exc and not isinstance(exc, error_classes):
-        exc = exc.__cause__ or exc.__context__
-    return exc is not None

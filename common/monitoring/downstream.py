@@ -13,6 +13,7 @@ from django.conf import settings
 from django.utils.module_loading import import_string
 from rest_framework.exceptions import APIException
 
+from common.monitoring.causes import find_certificate_problem
 from common.monitoring.metrics import record_downstream_request
 from common.request_context import downstream_seconds, problem_code
 
@@ -66,7 +67,7 @@ def measure_downstream(name: str) -> Iterator[None]:
             problem = exc.default_code
             problem_code.set(problem)
             if getattr(exc, "is_outage", True):
-                outage.record_failure(str(exc.detail))
+                outage.record_failure(_format_failure(exc))
         raise
     else:
         outage.record_success()
@@ -74,6 +75,12 @@ def measure_downstream(name: str) -> Iterator[None]:
         seconds = time.perf_counter() - started_at
         downstream_seconds.set(downstream_seconds.get() + seconds)
         record_downstream_request(name, seconds, problem)
+
+
+def _format_failure(exc: APIException) -> str:
+    """Only the log gets OpenSSL's reason, which can name an internal host."""
+    problem = find_certificate_problem(exc)
+    return f"{exc.detail} OpenSSL reports: {problem}." if problem else str(exc.detail)
 
 
 def get_downstream_client() -> Any:

@@ -22,6 +22,7 @@ from tests.support.api.stub_server import (
     respond_with_problem,
     send_raw,
 )
+from tests.support.system.certificates import NO_KEY_USAGE, create_private_ca
 from tests.support.system.servers import ROOT, eventually, free_port
 
 SHORT_TIMEOUT = 0.4
@@ -265,6 +266,17 @@ def is_connecting(port: int) -> bool:
     """Check whether a socket is connecting to the port (state SYN_SENT)."""
     connections = [line.split()[2:4] for line in Path("/proc/net/tcp").read_text().splitlines()[1:]]
     return [f"0100007F:{port:04X}", "02"] in connections
+
+
+def test_rejected_certificate_is_explained_only_in_the_log(stub_server, tmp_path, monkeypatch, caplog):
+    context, authority = create_private_ca(tmp_path)
+    monkeypatch.setenv("REQUESTS_CA_BUNDLE", str(authority))
+    stub_server.wrap(context)
+
+    with pytest.raises(ServiceUnavailable, match=r"^private cannot be reached\.$"):
+        query(ServiceClient("private", stub_server.url.replace("http:", "https:"), LONG_TIMEOUT))
+
+    assert f"private failed: private cannot be reached. OpenSSL reports: {NO_KEY_USAGE}." in caplog.text
 
 
 def test_https_url_uses_tls() -> None:

@@ -1,6 +1,7 @@
 """Certificates for servers on this machine, made for one test run."""
 
 import ssl
+import subprocess
 from datetime import UTC, datetime, timedelta
 from ipaddress import ip_address
 from pathlib import Path
@@ -12,6 +13,10 @@ from cryptography.hazmat.primitives.serialization import Encoding, NoEncryption,
 from cryptography.x509.oid import NameOID
 
 from tests.support.system.servers import HOST
+
+# Its CA lacks the key usage extension, which Python requires since 3.13.
+PLAIN_CA_COMMAND = "openssl req -x509 -newkey ed25519 -nodes -subj /CN=Plain -keyout ca.key -out ca.pem"
+NO_KEY_USAGE = "CA cert does not include key usage extension"
 
 
 def create_server_context(folder: Path, *names: str) -> tuple[ssl.SSLContext, Path]:
@@ -38,3 +43,15 @@ def create_server_context(folder: Path, *names: str) -> tuple[ssl.SSLContext, Pa
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
     context.load_cert_chain(authority, secret)
     return context, authority
+
+
+def create_private_ca(folder: Path, command: str = PLAIN_CA_COMMAND) -> tuple[ssl.SSLContext, Path]:
+    """Like `create_server_context`, with a certificate from the CA that a shell command writes to ca.pem and ca.key."""
+    issue = (
+        f"openssl req -x509 -CA ca.pem -CAkey ca.key -newkey ed25519 -nodes -subj /CN={HOST} -keyout server.key "
+        f"-addext subjectAltName=IP:{HOST} -addext basicConstraints=CA:FALSE -out server.pem"
+    )
+    subprocess.run(["sh", "-ec", f"{command}\n{issue}"], cwd=folder, check=True, capture_output=True)
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+    context.load_cert_chain(folder / "server.pem", folder / "server.key")
+    return context, folder / "ca.pem"

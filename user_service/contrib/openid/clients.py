@@ -16,6 +16,7 @@ from jwt import PyJWKSet
 
 from common.exceptions import ServiceUnavailable
 from common.monitoring import downstream
+from common.monitoring.causes import find_certificate_problem
 from user_service.contrib.lib.http import fetch_json_object, is_outage, limit_session
 from user_service.contrib.openid.exceptions import PROVIDER_DOWN_MESSAGE, ProviderMisconfigured
 
@@ -45,7 +46,7 @@ class ProviderClient:
         self._metadata: dict[str, Any] = {}
         self._keys: PyJWKSet | None = None
         self._last_success = self._last_attempt = float("-inf")
-        self._is_misconfigured = False  # whether the last failed fetch had a cause other than an outage
+        self._wrong_setting: str | None = None  # the likely cause of the last failed fetch, unless that was an outage
         self._lock = threading.Lock()
 
     def get_metadata(self) -> dict[str, Any]:
@@ -67,8 +68,8 @@ class ProviderClient:
             finally:
                 self._lock.release()
         if self._keys is None or not _is_recent(self._last_success, STALE_KEYS_TTL_SECONDS):
-            if self._is_misconfigured:
-                raise ProviderMisconfigured("OIDC_ISSUER")
+            if self._wrong_setting:
+                raise ProviderMisconfigured(self._wrong_setting)
             raise ServiceUnavailable(str(PROVIDER_DOWN_MESSAGE))
         return self._keys
 
@@ -81,7 +82,7 @@ class ProviderClient:
                 keys = PyJWKSet.from_dict(fetch_json_object(metadata["jwks_uri"], DISCOVERY_TIMEOUT_SECONDS))
             # PyJWT raises the built-in ones for key members of the wrong type.
             except (requests.RequestException, jwt.PyJWTError, TypeError, ValueError) as exc:
-                self._is_misconfigured = not is_outage(exc)
+                self._wrong_setting = _find_wrong_setting(exc)
                 raise ServiceUnavailable(f"Cannot fetch the keys of the OpenID provider: {exc}") from None
         self._metadata, self._keys, self._last_success = metadata, keys, time.time()
 
@@ -104,6 +105,12 @@ def validate_metadata(metadata: Mapping[str, Any], issuer: str) -> None:
         url = metadata.get(name)
         if not isinstance(url, str) or urlsplit(url).scheme not in allowed_schemes:
             raise ValueError(f"its {name} must be an https URL. http is allowed only if the issuer uses it.")
+
+
+def _find_wrong_setting(exc: Exception) -> str | None:
+    if find_certificate_problem(exc):
+        return "REQUESTS_CA_BUNDLE"
+    return None if is_outage(exc) else "OIDC_ISSUER"
 
 
 def _is_recent(timestamp: float, max_age_seconds: float) -> bool:

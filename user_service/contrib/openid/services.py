@@ -18,6 +18,7 @@ from common.api.authentication import set_cookie
 from common.clock import YEAR_SECONDS
 from common.exceptions import BadGateway, ServiceUnavailable
 from common.monitoring import downstream
+from common.monitoring.causes import find_certificate_problem
 from user_service.contrib.lib.http import is_outage
 from user_service.contrib.lib.oauth import consume_oauth_callback, start_oauth_flow
 from user_service.contrib.openid.clients import DOWNSTREAM_NAME, build_oauth_session, get_provider_client
@@ -77,6 +78,9 @@ def complete_login(request: HttpRequest) -> tuple[Claims, str]:
         except OAuthError as exc:
             raise _build_login_error(exc.error) from None
         except (requests.RequestException, jwt.PyJWTError, ValueError, TypeError, KeyError, RecursionError) as exc:
+            if problem := find_certificate_problem(exc):
+                logger.warning("The OpenID provider has no valid certificate: %s", problem)
+                raise ProviderMisconfigured("REQUESTS_CA_BUNDLE") from None
             if is_outage(exc):
                 raise ServiceUnavailable(str(PROVIDER_DOWN_MESSAGE)) from None
             logger.warning("Invalid response from the OpenID provider during a login: %s", type(exc).__name__)

@@ -26,7 +26,8 @@ from tests.support.access.provider import (
     build_jwt,
     make_key,
 )
-from tests.support.api.stub_server import Behavior, close_connection, respond_with, send_raw
+from tests.support.api.stub_server import Behavior, StubServer, close_connection, respond_with, send_raw
+from tests.support.system.certificates import NO_KEY_USAGE, create_private_ca
 from tests.support.system.servers import TIMEOUT_SECONDS
 from tests.user_service.contrib.openid.urls import NEXT
 from user_service.contrib.lib.http import MAX_RESPONSE_BYTES
@@ -499,3 +500,29 @@ def test_secrets_of_a_login_are_not_logged(
     verifier = dict(parse_qsl(provider.received[-1].body.decode()))["code_verifier"]
     assert "/token" in caplog.text
     assert [secret for secret in (verifier, auth_params["state"], "the-code") if secret in caplog.text] == []
+
+
+@pytest.fixture
+def untrusted_url(tmp_path, monkeypatch):
+    """A server whose CA is in REQUESTS_CA_BUNDLE, but lacks the key usage extension."""
+    context, authority = create_private_ca(tmp_path)
+    monkeypatch.setenv("REQUESTS_CA_BUNDLE", str(authority))
+    with StubServer() as server:
+        server.wrap(context)
+        yield server.url.replace("http:", "https:")
+
+
+@pytest.mark.parametrize("step", ["discovery", "token"])
+def test_rejected_certificate_names_the_setting_and_logs_the_reason(
+    provider, browser, settings, untrusted_url, caplog, step
+):
+    if step == "discovery":
+        settings.OIDC_ISSUER, path = untrusted_url, "/login/provider"
+    else:
+        provider.description["token_endpoint"] = untrusted_url
+        path = grant(provider, begin_login(browser))
+
+    with pytest.raises(ProviderMisconfigured, match="check REQUESTS_CA_BUNDLE"):
+        browser.get(path)
+
+    assert NO_KEY_USAGE in caplog.text

@@ -11,6 +11,7 @@ from email.utils import parsedate_to_datetime
 from http import HTTPStatus
 from typing import NamedTuple
 
+from common.monitoring.causes import find_certificate_problem
 from user_service.contrib.calendars.sandbox.exceptions import (
     ACCESS_DENIED,
     CALENDAR_GONE,
@@ -155,6 +156,12 @@ def error_for_api_response(status: int, headers: Mapping[str, str], server: str,
     if template is None:
         return error_for_status(status, headers, server)
     return template.build(server, status, parse_retry_after(headers))
+
+
+def format_certificate_error(exc: Exception, server: str) -> str | None:
+    """Return the message for a request that failed because OpenSSL rejected the certificate, or else None."""
+    problem = find_certificate_problem(exc)
+    return f"{server} has no valid certificate. OpenSSL reports: {problem}." if problem else None
 
 
 def parse_retry_after(headers: Mapping[str, str]) -> int:

@@ -18,7 +18,7 @@ from requests_hardened.ip_filter import InvalidIPAddress, get_ip_address
 from urllib3.exceptions import HTTPError, LocationParseError
 from urllib3.util import Url, parse_url
 
-from user_service.contrib.calendars.sandbox.clients.error_mapping import error_for_status
+from user_service.contrib.calendars.sandbox.clients.error_mapping import error_for_status, format_certificate_error
 from user_service.contrib.calendars.sandbox.exceptions import (
     PASSWORD_REQUIRED,
     TIMED_OUT,
@@ -298,8 +298,8 @@ class Fetcher:
             if "." not in host:  # "not found" would reveal which hosts exist in our own network
                 raise UserActionRequired(NOT_PUBLIC) from None
             raise NoResponse(f"{host} is not found.") from None
-        except requests.exceptions.SSLError:
-            raise HostUnreachable(f"{host} has no valid certificate.") from None
+        except requests.exceptions.SSLError as exc:
+            raise HostUnreachable(format_certificate_error(exc, host) or f"{host} has no valid certificate.") from None
         except requests.Timeout as exc:
             error_class = HostUnreachable if isinstance(exc, requests.ConnectTimeout) else NoResponse
             raise error_class(TIMED_OUT.format(server=host)) from None

@@ -17,6 +17,7 @@ from user_service.contrib.calendars.sandbox.clients.error_mapping import (
     TOKEN_ERRORS,
     error_for_api_response,
     error_for_code,
+    format_certificate_error,
     parse_retry_after,
 )
 from user_service.contrib.calendars.sandbox.clients.http import get_origin
@@ -144,8 +145,8 @@ class AccountClient(OAuthClient):
     def _send(self, method: str, url: str, options: dict[str, Any]) -> requests.Response:
         try:
             response: requests.Response = self.request(method, url, **options)
-        except requests.RequestException:
-            raise TransientSyncError(f"{self.provider} does not answer.") from None
+        except requests.RequestException as exc:
+            raise TransientSyncError(_format_request_error(exc, self.provider)) from None
         return response
 
     def _refresh_access_token(self) -> None:
@@ -198,7 +199,11 @@ def translate_token_error(app: OAuthApp, exc: Exception) -> SyncError:
         return error_for_code(TOKEN_ERRORS, exc.error, provider)
     response = getattr(exc, "response", None)
     retry_after = 0 if response is None else parse_retry_after(response.headers)
-    return TransientSyncError(f"{provider} does not answer.", retry_after=retry_after)
+    return TransientSyncError(_format_request_error(exc, provider), retry_after=retry_after)
+
+
+def _format_request_error(exc: Exception, provider: str) -> str:
+    return format_certificate_error(exc, provider) or f"{provider} does not answer."
 
 
 def _get_error_codes(api_error: Any) -> tuple[str, ...]:

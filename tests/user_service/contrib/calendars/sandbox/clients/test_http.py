@@ -572,7 +572,9 @@ def test_certificate_must_name_the_host(secure: StubServer, certificate: Path, r
 
 
 def test_certificate_must_be_trusted(secure: StubServer) -> None:
-    assert failure(f"https://127.0.0.1:{port(secure)}/") == "127.0.0.1 has no valid certificate."
+    reason = failure(f"https://127.0.0.1:{port(secure)}/")
+
+    assert reason == "127.0.0.1 has no valid certificate. OpenSSL reports: self-signed certificate."
     assert not secure.received
 
 
