@@ -23,7 +23,10 @@ class BookingInput:
         buffer: Minutes that the attendees need free before and after each meeting.
         invitees: The emails that get invitations and updates.
         if_free: Whether to reject the booking if an attendee is not free.
-        ignored_booking_id: Another booking whose reservations are not conflicts.
+        needs_substitute: Whether an attendee who was deleted still has to be replaced.
+        ignored_booking_id: Another booking whose time is no conflict. Of a series, a single meeting can only take the
+            `replaced_date`.
+        replaced_date: The date of that series that is skipped in exchange for this meeting.
     """
 
     title: str
@@ -37,7 +40,9 @@ class BookingInput:
     buffer: int = 0
     invitees: Sequence[str] = ()
     if_free: bool = True
+    needs_substitute: bool = True
     ignored_booking_id: str | None = None
+    replaced_date: date | None = None
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -62,6 +67,13 @@ class ListedBooking(NamedTuple):
     aggregate: EventAggregate
     meetings: list[Slot]
     conflicts: Sequence[Conflict] | None = None
+
+
+class BookingCandidates(NamedTuple):
+    """Bookings in the order of a list, and the key of the first meeting that the list has to omit, if any."""
+
+    bookings: list[ListedBooking]
+    first_unlisted_key: str | None
 
 
 class ListedMeeting(NamedTuple):

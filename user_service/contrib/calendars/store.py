@@ -123,6 +123,12 @@ def get_calendar(
     return user, calendar
 
 
+def filter_with_reservations(emails: Sequence[str]) -> list[str]:
+    """Return those of these users who have a reservations calendar, without loading it."""
+    replies = run_all([command("HEXISTS", keys.calendars(email), RESERVATIONS_CALENDAR) for email in emails])
+    return [email for email, exists in zip(emails, replies, strict=True) if exists]
+
+
 def get_reservations_calendars(emails: Sequence[str]) -> dict[str, Calendar]:
     """Return the reservations calendar, with its sync cache, of each of these users who has one, by email."""
     commands = []

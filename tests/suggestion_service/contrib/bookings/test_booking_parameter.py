@@ -8,6 +8,7 @@ from tests.support.users.factories import ALWAYS, email
 
 CLIENT, THERAPIST = email("client"), email("therapist")
 SESSION = {"start": "2030-01-14T09:00", "end": "2030-01-14T10:00", "timezone": "UTC"}
+REPLACES = {"booking": "therapy", "replaces": "2030-01-14"}
 SERIES = {"start": "2030-01-07T09:00", "end": "2030-01-07T10:00", "timezone": "UTC", "until": "2030-02-25"}
 
 
@@ -71,11 +72,11 @@ def test_substitute_is_searched_alone_and_booked_with_the_client(suggest, store_
     [found] = suggest(*candidates, min_attendees=1, **SESSION)["suggestions"]
 
     assert found["available"] == [email("sam")]
-    assert book("substitute", [CLIENT, *found["available"]], booking="therapy", **SESSION) == 201
+    assert book("substitute", [CLIENT, *found["available"]], **REPLACES, **SESSION) == 201
 
 
 @pytest.mark.parametrize(("hour", "status"), [(9, 201), (8, 409)])
 def test_date_is_shifted_without_a_search(book, hour, status):
     shifted = {"start": f"2030-01-14T{hour:02}:30", "end": f"2030-01-14T{hour + 1:02}:30"}
 
-    assert book("shifted", booking="therapy", **SESSION | shifted) == status
+    assert book("shifted", **REPLACES, **SESSION | shifted) == status

@@ -154,7 +154,7 @@ def test_outdated_copy_of_a_shifted_booking_is_no_conflict(api_request: Any, boo
     assert reasons() == {"one": []}
 
 
-def test_booking_that_lost_an_attendee_is_a_conflict_until_its_next_put(
+def test_booking_that_lost_an_attendee_is_a_conflict_until_a_put_ends_that(
     api_request: Any, book: Any, get_list: Any, reasons: Any
 ) -> None:
     book("one", hour(9))
@@ -166,8 +166,31 @@ def test_booking_that_lost_an_attendee_is_a_conflict_until_its_next_put(
     assert get_list(f"/users/{ANN}/meetings?conflicts=true")[0]["conflicts"][0]["because"] == "deleted_attendee"
     assert call("list_conflicts").out.endswith("\tone\ta deleted attendee\n")
     assert BEN not in str(run(command("HGETALL", keys.event(derive_booking_event_id("one")))))
-    assert api_request("PUT", "/bookings/one", item).status_code == 200
+    assert api_request("PUT", "/bookings/one", item | {"needs_substitute": False}).status_code == 200
     assert reasons() == {"one": []}
+
+
+def test_booking_has_lost_its_attendee_until_it_gets_more(book: Any, reasons: Any) -> None:
+    book("one", hour(9))
+    assert call("delete_user", BEN, "--yes").code == 0
+
+    for slot, attendee in ((hour(9), ANN), (hour(10), ANN), (hour(10), RED)):
+        assert book("one", slot, attendee, description="Bring a pen.").status_code == 200
+        assert reasons() == {"one": [(None, "deleted_attendee")]}
+    for attendees in ((ANN, RED), (ANN, RED), (ANN,)):
+        book("one", hour(10), *attendees)
+        assert reasons() == {"one": []}
+
+
+def test_series_and_its_replaced_dates_have_still_lost_their_attendee(book: Any, reasons: Any) -> None:
+    book("lesson", hour(9), **WEEKLY)
+    assert call("delete_user", BEN, "--yes").code == 0
+
+    assert book("one", hour(9), ANN, RED, booking="lesson", replaces="2030-01-07").status_code == 201
+
+    assert book("two", hour(12), ANN, booking="lesson", replaces="2030-01-14").status_code == 201
+
+    assert reasons() == {"one": [], "two": [(None, "deleted_attendee")], "lesson": [(None, "deleted_attendee")]}
 
 
 def test_booking_has_still_lost_its_attendee_after_another_one_changes_their_email(book: Any, reasons: Any) -> None:
@@ -195,7 +218,7 @@ def test_booking_whose_attendee_was_only_deleted_from_the_users_has_lost_them(bo
 
     assert reasons() == {"one": [(None, "deleted_attendee")]}
     book("one", hour(9), ANN)
-    assert reasons() == {"one": []}
+    assert reasons() == {"one": [(None, "deleted_attendee")]}
 
 
 def test_booking_that_got_a_substitute_in_an_earlier_release_is_no_conflict(

@@ -66,7 +66,7 @@ def test_booking_that_cannot_move_stays_as_it_was(api_request: Any, book: Any, b
 def test_time_without_an_offset_is_rejected_with_the_right_remedy(book: Any) -> None:
     rejected = book("one", {"start": "2030-01-07T10:00", "end": "2030-01-08"}, ANN)
 
-    remedy = "Write a time with its offset, such as 2026-11-23T09:00:00+01:00."
+    remedy = "Write a local time, such as 2030-01-07 09:00, with `timezone`, or 2030-01-07T09:00:00+01:00."
     assert_problem(rejected, 400, f"end: {remedy}; start: Add `timezone`, such as Europe/Berlin, or an offset")
 
 
@@ -496,22 +496,6 @@ def test_series_is_booked_on_all_dates_or_none(api_request: Any, book: Any) -> N
     assert get_busy_starts(api_request, ANN) == []
     assert book("seminar", FIRST, **SEMINAR, skipped=rejected.json()["absences"][BEN]).status_code == 201
     assert len(get_busy_starts(api_request, ANN)) == 5
-
-
-def test_one_date_of_a_series_moves_in_two_steps(api_request: Any, book: Any) -> None:
-    book("seminar", FIRST, **SEMINAR)
-    later = {"start": "2030-03-11T10:30", "end": "2030-03-11T11:30", "timezone": "Europe/Berlin"}
-
-    assert book("moved", later).json()["people"] == [ANN, BEN], "the series itself is a conflict"
-    for _ in range(2):
-        assert book("moved", later, booking="seminar").status_code in (200, 201)
-    assert book("seminar", FIRST, **SEMINAR, skipped=["2030-03-11"]).status_code == 200
-    assert get_busy_starts(api_request, ANN)[:3] == [
-        "2030-03-04T09:00:00Z",
-        "2030-03-11T09:30:00Z",
-        "2030-03-18T09:00:00Z",
-    ]
-    assert_problem(book("moved", later, booking="unknown"), 404, code="unknown-booking")
 
 
 def test_series_keeps_the_time_zone_that_all_attendees_share(api_request: Any, book: Any, create_user: Any) -> None:

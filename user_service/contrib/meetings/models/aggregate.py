@@ -63,11 +63,14 @@ class EventAggregate:
 
     @property
     def has_lost_attendee(self) -> bool:
-        """Whether an attendee of an API booking was deleted since its last PUT. Other events notify their organizer."""
+        """Whether an attendee of an API booking was deleted, and not replaced. Other events notify their organizer."""
         event = self.event
+        if event.api_booking is None:
+            return False
         # Up to 2.0, a PUT kept the count, but it renewed `scheduled_user_ids` with the time or the attendees.
         was_removed = event.deleted_attendee_count and len(event.scheduled_user_ids) > len(self.participants)
-        return bool(event.api_booking and (was_removed or self.hidden_count))
+        lacks_substitute = len(self.participants) < (event.api_booking.needed_attendee_count or 0)
+        return bool(was_removed or self.hidden_count or lacks_substitute)
 
     @property
     def creator(self) -> Participant | None:

@@ -183,6 +183,8 @@ class ApiBooking(_Origin):
             who are not users read the time in it.
         booked_by_id: The user who made it, and who alone may change it with the scope `bookings`. Unlike
             `Event.creator_id`, this makes nobody an organizer.
+        needed_attendee_count: Set while a deleted attendee has no substitute. It is a count and not a flag, so that it
+            also ends if release 2.1 adds the substitute.
     """
 
     rules: ClassVar[Rules] = Rules(
@@ -202,6 +204,7 @@ class ApiBooking(_Origin):
     reply_to: str | None = None
     invitation_timezone: str | None = None
     booked_by_id: str | None = None
+    needed_attendee_count: int | None = None
 
     def to_poll(self, slot: Slot) -> Poll:
         """Return the poll about the UTC dates that this time touches.

@@ -2,7 +2,7 @@
 
 from bisect import insort
 from collections import Counter
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from operator import attrgetter
 from typing import NamedTuple
 
@@ -15,6 +15,7 @@ from common.domain.timezones import to_epoch_minutes
 from common.domain.window import END_OF_LAST_YEAR
 from common.domain.yielding import yield_often
 from user_service.access.models import Caller, Scope
+from user_service.contrib.calendars.store import filter_with_reservations
 from user_service.contrib.meetings import store
 from user_service.contrib.meetings.identifiers import hash_key
 from user_service.contrib.meetings.models import RETENTION, Event, EventAggregate, Slot
@@ -106,6 +107,18 @@ def iter_meetings(aggregate: EventAggregate, user: User, start: int, end: int) -
 def iter_calendar_owners() -> Iterator[User]:
     """Scan all users, and yield those who have or had a calendar or a reservation. The others have no meetings."""
     return (user for page in users.iter_pages(_USERS_PER_PAGE) for user in yield_often(page) if user.sync_status)
+
+
+def find_majority_timezone(timezones_by_email: Mapping[str, str]) -> str:
+    """Return the time zone of more than half of those of these users who have meetings, or else UTC."""
+    if shared := timezones.find_shared_timezone(timezones_by_email.values()):
+        return shared
+    counts = Counter(timezones_by_email[email] for email in filter_with_reservations(list(timezones_by_email)))
+    for name, _ in yield_often(counts.most_common()):
+        count = sum(count for other, count in counts.items() if timezones.find_shared_timezone([name, other]))
+        if 2 * count > counts.total():
+            return name
+    return timezones.DEFAULT_TIMEZONE
 
 
 def get_meetings_during_overrides(user: User) -> list[UserMeeting]:

@@ -58,7 +58,7 @@ def get_gain_conflicts(
         aggregate: The event as it is stored.
         participants: By name. The value is None for someone who has not responded, and so cannot attend.
         gains: The time to check, by the same names.
-        ignored_booking: A booking whose reservations are ignored too, such as a series from which one date is moved.
+        ignored_booking: A booking whose `meetings` are ignored too. Dates that were taken out of it stay reserved.
         counts_unread: Whether time that a calendar could not be read for is a conflict.
     """
     distinct_gains = set(gains.values())  # most participants have the same
@@ -86,6 +86,7 @@ def get_gain_conflicts(
         for user in exclude_reservations(ignored_events, availabilities, get_visible_slots)
         if user.id == by_email[user.email].user_id
     }
+    users |= _with_kept_dates(users, event.id, ignored_booking, _get_span(buffered))
 
     with_hours = [participant for participant in participants.values() if participant and not participant.is_user]
     other_meetings = get_other_meetings(event, with_hours, *_get_span(buffered))
@@ -109,6 +110,19 @@ def get_gain_conflicts(
         if missed := [gain.slot for gain in own_gains if busy and intersect(gain.buffered_time, busy)]:
             conflicts[name] = missed
     return conflicts
+
+
+def _with_kept_dates(
+    users: Mapping[str, Availability], event_id: str, ignored_booking: EventAggregate | None, span: Slot
+) -> dict[str, Availability]:
+    """Return by email the users who are busy again wherever `ignored_booking` reserves more than its `meetings`."""
+    if ignored_booking is None:
+        return {}
+    freed = ignored_booking.event.meetings
+    return {
+        email: users[email]._replace(busy=merge([*users[email].busy, *subtract(reserved, freed)]))
+        for email, reserved in get_other_reservations(event_id, list(users), *span).items()
+    }
 
 
 def get_double_bookings(

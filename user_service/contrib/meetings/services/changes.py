@@ -43,8 +43,8 @@ def change_meeting(  # noqa: PLR0913
 ) -> Update:
     """Like `store.update`, but `if_busy` decides about those who are busy in the time that the edit takes from them.
 
-    `edit` is called several times. Reservations of `ignored_booking`, such as a series from which one date is moved,
-    are not conflicts. A poll can do without those whom `get_blocking` omits, and does not reserve that time for them.
+    `edit` is called several times. The meetings of `ignored_booking` are not conflicts. A poll can do without those
+    whom `get_blocking` omits, and does not reserve that time for them.
     With `reserves_unread`, it does if they would be free but for an unread calendar.
 
     Raises:

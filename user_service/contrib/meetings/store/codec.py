@@ -65,6 +65,7 @@ EVENT_KEYS = {
     "reply_to": "reply_to",
     "shown_in": "invitation_timezone",
     "booked_by": "booked_by_id",
+    "needed": "needed_attendee_count",
     "former_emails": "former_emails",
 }
 _LOCAL_TIMES_KEY = "local"

@@ -275,3 +275,30 @@ def test_list_of_everyone_needs_no_lookup_for_each_booking(
 
     assert len(listed) == (0 if BOB in attendees else 12)
     assert counts[0] == counts[1]
+
+
+def test_list_says_that_it_omits_a_booking_of_a_visible_user(
+    bot: str, root: str, create_token: CreateToken, api_request: APIRequest, share: Callable[..., None]
+) -> None:
+    desk = create_token(BOT, "bookings", "freebusy:read:all", "users:read")
+    api_request("PUT", "/bookings/alone", bot, build_booking(BOB))
+    api_request("PUT", "/bookings/both", bot, build_booking(ANN, BOB, hour=10))
+    share("nobody")
+
+    def is_unlisted(token: str, query: str = "") -> bool:
+        return api_request("GET", f"/bookings?{query}", token).json()["unlisted"]
+
+    assert (is_unlisted(desk), is_unlisted(bot, f"attendees={ANN}"), is_unlisted(root)) == (True, True, False)
+    assert not is_unlisted(desk, "end=2030-01-07T10:00Z"), "a meeting of hidden users alone stays unknown"
+
+
+def test_only_the_owner_of_a_series_can_replace_its_dates(
+    bot: str, create_token: CreateToken, api_request: APIRequest
+) -> None:
+    series = build_booking(ANN, repeat="weekly", until="2030-01-14", timezone="UTC")
+    api_request("PUT", "/bookings/series", bot, series)
+    other = create_token(BOB, "bookings", "freebusy:read:all")
+    replacement = build_booking(ANN, hour=10, booking="series", replaces="2030-01-07")
+
+    assert_problem(api_request("PUT", "/bookings/moved", other, replacement), 403, "Another user has made")
+    assert api_request("PUT", "/bookings/moved", bot, replacement).status_code == 201

@@ -12,12 +12,16 @@ from common.api.emails import normalize_email
 from common.api.fields import TimeZoneField
 from common.api.serializers import StrictSerializer
 from common.domain.intervals import FOREVER, Interval
-from common.domain.timezones import DEFAULT_TIMEZONE, find_shared_timezone, get_day_bounds, get_timezone
+from common.domain.timezones import DEFAULT_TIMEZONE, get_day_bounds, get_timezone
 from common.management.base import ServiceCommand
 from common.management.options import add_serializer_arguments, validate_options
 from user_service.contrib.meetings.management.day_sheet import build_day_sheet
 from user_service.contrib.meetings.management.inspection import Occurrence, build_meeting_section
-from user_service.contrib.meetings.services.agenda import get_user_meetings, iter_calendar_owners
+from user_service.contrib.meetings.services.agenda import (
+    find_majority_timezone,
+    get_user_meetings,
+    iter_calendar_owners,
+)
 from user_service.fields import DateField
 from user_service.management.inspection import Section
 from user_service.store import users
@@ -33,8 +37,8 @@ class PeriodSerializer(StrictSerializer):
             "to": DateField(required=False, help_text="The last date. Default: the first one, or with EMAIL, none."),
             "timezone": TimeZoneField(
                 required=False,
-                help_text="For dates and times. Default: that of the user, or the one that all users with calendars or "
-                f"meetings share, else {DEFAULT_TIMEZONE}.",
+                help_text="For dates and times. Default: that of the user, or of more than half of the users with "
+                f"meetings, else {DEFAULT_TIMEZONE}.",
             ),
         }
 
@@ -65,8 +69,8 @@ class Command(ServiceCommand):
 
 def _list_everyone(period: Mapping[str, Any]) -> Section:
     owners = {user.email: user for user in iter_calendar_owners()}
-    shared_timezone = find_shared_timezone(user.timezone for user in owners.values())
-    tz = get_timezone(period.get("timezone") or shared_timezone or DEFAULT_TIMEZONE)
+    timezones_by_email = {email: user.timezone for email, user in owners.items()}
+    tz = get_timezone(period.get("timezone") or find_majority_timezone(timezones_by_email))
     first = _get_first_date(period, tz)
     return build_day_sheet(owners, _get_window(first, period.get("to", first), tz), tz)
 
