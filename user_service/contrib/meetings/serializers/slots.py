@@ -19,6 +19,7 @@ from common.domain.timezones import to_epoch_minutes
 from common.domain.window import MAX_SERIES_DAYS
 from user_service.contrib.meetings.fields import ParticipantSelectionField
 from user_service.contrib.meetings.models import MAX_PARTICIPANTS, Event, Series, Slot
+from user_service.contrib.meetings.services.validation import validate_not_past
 from user_service.fields import DateField
 
 _MAX_SLOT_LENGTH = timedelta(hours=25)  # the day on which DST ends
@@ -91,8 +92,8 @@ class ScheduleSerializer(SlotSerializer, SeriesFieldsSerializer):
         validate_series_fields(attrs)
         now = timezone.now()
         is_ongoing_series = "until" in attrs and attrs["until"] >= now.date()
-        if attrs["end"] <= now and not is_ongoing_series and not self._is_sent_back(attrs):
-            raise ValidationError({"end": gettext("This time has passed.")}, code="past")
+        if not is_ongoing_series and not self._is_sent_back(attrs):
+            validate_not_past([to_slot(attrs)], now)
 
         if attrs["buffer"] and attrs.get("if_free", False) is False:
             raise ValidationError(

@@ -1,5 +1,6 @@
 """Validate the slot and the series of an event."""
 
+from collections.abc import Iterable
 from datetime import datetime
 from itertools import pairwise
 
@@ -13,7 +14,7 @@ from common.domain.timezones import to_epoch_minutes, to_local
 from common.exceptions import Conflict
 from user_service.contrib.meetings.exceptions import OutsideHours
 from user_service.contrib.meetings.formatting import format_time_with_zone
-from user_service.contrib.meetings.models import Event, EventAggregate
+from user_service.contrib.meetings.models import Event, EventAggregate, Slot
 from user_service.contrib.meetings.models.change_rules import find_stale_skipped_dates
 from user_service.contrib.meetings.services.availability import compute_week_horizon
 
@@ -56,13 +57,20 @@ def validate_series(event: Event) -> None:
             raise Conflict(message % {"time": format_time_with_zone(start, event.tz)})
 
 
+def validate_not_past(meetings: Iterable[Slot], cutoff: datetime) -> None:
+    """Raise ValidationError if all these meetings have ended by `cutoff`."""
+    cutoff_minute = to_epoch_minutes(cutoff)
+    if all(end <= cutoff_minute for _, end in meetings):
+        raise build_field_error("end", gettext("This time has passed."), "past")
+
+
 def validate_schedule_change(old: Event, new: Event, now: datetime) -> None:
     """Raise ValidationError if `new` moves an event that has not begun into the past, or has a stale skipped date."""
     if not (old.meetings and new.meetings):
         return
-    (old_start, _), (_, new_end) = old.meetings[0], new.meetings[0]
-    if new_end <= to_epoch_minutes(now) < old_start:
-        raise build_field_error("end", gettext("This time has passed."), "past")
+    old_start, _ = old.meetings[0]
+    if to_epoch_minutes(now) < old_start:
+        validate_not_past([new.meetings[0]], now)
     errors = [
         f"{day} is no longer a date of the series. Skip {meeting} instead, or remove {day} to meet then."
         for day, meeting in find_stale_skipped_dates(old, new).items()
