@@ -173,6 +173,18 @@ class InvalidTransferTarget(Conflict):
     default_code = "bad-target"
 
 
+class TooManyDeletions(Conflict):
+    """Redis has too little memory for the entries that deleted users leave behind. See `store.locks.retire`."""
+
+    default_code = "too-many-deletions"
+
+    def __init__(self, max_count: int) -> None:
+        super().__init__(
+            "Redis has too little free memory to delete so many users: each takes some for an hour. "
+            f"Delete at most {max_count} now and more in an hour, or raise its maxmemory."
+        )
+
+
 class CannotChangeEmail(Conflict):
     """The email of a user cannot be changed, for the reason in the message."""
 

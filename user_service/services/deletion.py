@@ -1,17 +1,17 @@
 """Delete users. The user's own record goes last, so that repeating an interrupted deletion completes it."""
 
 import logging
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from itertools import chain
 
 from common.config.optional_apps import is_enabled
 from user_service import signals
 from user_service.access.models import Caller
-from user_service.exceptions import UnknownUser
+from user_service.exceptions import TooManyDeletions, UnknownUser
 from user_service.models import User, decode_user
 from user_service.services.email_change import check_no_unfinished_change
 from user_service.services.sharing import remove_from_sharing_lists
-from user_service.services.users import Precondition
+from user_service.services.users import DeletedUsers, Precondition
 from user_service.store import locks, optional_apps, tokens, users
 from user_service.store.erasure import rewrite_without_worker
 
@@ -47,12 +47,20 @@ def get_users_to_delete(emails: Sequence[str]) -> dict[str, User | None]:
     return users_by_email
 
 
+def validate_memory(users_by_email: DeletedUsers) -> None:
+    """Raise TooManyDeletions if deleting these users would fill Redis. One is always allowed, to free memory."""
+    references = [(user.email, user.id) for user in users_by_email.values() if user]
+    capacity = locks.compute_retirement_capacity(references)
+    if len(references) > max(capacity, 1):
+        raise TooManyDeletions(max(capacity, 1))
+
+
 def _track_silently[Item](pages: Iterable[Sequence[Item]], label: str, total: int | None = None) -> Iterator[Item]:
     return chain.from_iterable(pages)
 
 
 def remove_references(
-    users_by_email: Mapping[str, User | None],
+    users_by_email: DeletedUsers,
     *,
     requested_by: str | None = None,
     track: signals.ProgressTracker = _track_silently,

@@ -1,6 +1,6 @@
 """Create and update users."""
 
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from typing import Any
 
 from django.conf import settings
@@ -14,9 +14,12 @@ from user_service.audit import identify_user
 from user_service.models import User
 from user_service.signals import user_signed_up
 from user_service.store import tokens, users
+from user_service.store.locks import UserReference
 
 # Receives the stored user just before a write, and raises an exception to prevent it. Views check ETags this way.
 Precondition = Callable[[User], object]
+# Users who are being deleted, by email. None stands for an email whose user has already been deleted.
+DeletedUsers = Mapping[str, User | None]
 
 
 def create_user(caller: Caller, *, email: str, week: int | None = None, **profile: Any) -> User:
@@ -62,3 +65,16 @@ def update_user(email: str, changes: Mapping[str, Any], *, precondition: Precond
         return dict(changes)
 
     return users.update(email, get_changes)
+
+
+def find_next_owners(deleted: DeletedUsers, references: Iterable[UserReference]) -> dict[str, str]:
+    """Return the id of each referenced user who has taken the email of a deleted one, by email.
+
+    A deletion can still be scanning when an earlier attempt finishes, and frees the email.
+    """
+    others = set()
+    for email, user_id in references:
+        user = deleted.get(email)
+        if email in deleted and (user is None or user.id != user_id):
+            others.add((email, user_id))
+    return dict(others & users.get_ids([email for email, _ in others]).items())

@@ -15,15 +15,16 @@ import hashlib
 import secrets
 import threading
 import time
-from collections.abc import Collection, Iterable, Iterator
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from contextlib import contextmanager, suppress
 from contextvars import copy_context
+from itertools import batched
 from typing import NamedTuple
 
 import orjson
 
 from common.exceptions import ServiceUnavailable
-from user_service.exceptions import EmailChangeSuperseded, UnfinishedEmailChange
+from user_service.exceptions import EmailChangeSuperseded, RedisRejected, UnfinishedEmailChange
 from user_service.store import keys
 from user_service.store.connection import (
     DEFAULT_ALIAS,
@@ -33,6 +34,8 @@ from user_service.store.connection import (
     compare_and_set,
     lock_token,
     run,
+    run_all,
+    run_on_primaries,
     write,
     write_all,
 )
@@ -40,12 +43,15 @@ from user_service.store.connection import (
 HEARTBEAT_SECONDS = 3
 INTERRUPTED_AFTER_SECONDS = 15  # without a heartbeat
 RETIRED_SECONDS = 3600  # far longer than any request
+RETIRED_USER_BYTES = 6_000  # in the sets of all buckets, with a margin
 _POLL_SECONDS = 0.2
+_DIGESTS_PER_COMMAND = 1000  # a script can pass at most 8,000 arguments
 
 # The hash `keys.email_lock` has a field for each locked email, LOCK_TOKEN_FIELD, and these.
 _CHANGE_FIELD = "change"
 _ALIVE_UNTIL_FIELD = "until"  # a Unix timestamp, which only the first bucket keeps up to date
 _FIRST_KEY = keys.email_lock(keys.TAGS[0])
+_TIMES_KEY = keys.retirement_times(keys.TAGS[0])
 
 # An email, and the id of the user who has it.
 UserReference = tuple[str, str]
@@ -123,14 +129,49 @@ def retire(users: Collection[UserReference], reinstated: Collection[UserReferenc
     """Reject new references to `users` for RETIRED_SECONDS, and accept those to the `reinstated` ones again."""
     if not users:
         return
-    retired_digests = list(map(_digest, users))
-    reinstated_digests = list(map(_digest, reinstated))
+    end_expired_retirements()
+    digests = list(map(_digest, users))
+    ends_at = int(time.time()) + RETIRED_SECONDS
+    # Remove first: when Redis is out of memory, it accepts an addition only from a script that has already written.
+    changes = [
+        command("ZREM", _TIMES_KEY, digests[0]),
+        *(command("ZADD", _TIMES_KEY, ends_at, each) for each in digests),
+    ]
+    write(compare_and_set({}, [*changes, command("EXPIRE", _TIMES_KEY, RETIRED_SECONDS)]))
+    _change_retired_sets(removed=[*map(_digest, reinstated), digests[0]], added=digests)
+
+
+def end_expired_retirements() -> None:
+    """Remove the users who have been retired for RETIRED_SECONDS. A set's TTL is only that of its newest member."""
+    now = int(time.time())
+    if digests := run(command("ZRANGE", _TIMES_KEY, "-inf", now, "BYSCORE")):
+        _change_retired_sets(removed=digests)
+        write(compare_and_set({}, [command("ZREMRANGEBYSCORE", _TIMES_KEY, "-inf", now)]))
+
+
+def compute_retirement_capacity(users: Collection[UserReference]) -> int:
+    """Return how many of these users `retire` can take before Redis is full. Those who are retired need no memory."""
+    end_expired_retirements()
+    try:
+        nodes = run_on_primaries("INFO", "memory")
+    except RedisRejected:  # managed services may forbid the command, or omit fields
+        return len(users)
+    free_bytes = [node["maxmemory"] - node.get("used_memory", 0) for node in nodes if node.get("maxmemory")]
+    if not free_bytes:
+        return len(users)
+    last_key = keys.retired_users(keys.TAGS[-1])
+    retired_count: int = sum(run_all([command("SISMEMBER", last_key, _digest(user)) for user in users]))
+    return retired_count + max(int(min(free_bytes)), 0) // RETIRED_USER_BYTES
+
+
+def _change_retired_sets(removed: Sequence[str], added: Sequence[str] = ()) -> None:
     transactions = []
     for key in map(keys.retired_users, keys.TAGS):
-        # Remove first: when Redis is out of memory, it accepts a SADD only from a script that has already written.
-        changes = [command("SREM", key, digest) for digest in (*reinstated_digests, retired_digests[0])]
-        changes += [command("SADD", key, digest) for digest in retired_digests]
-        transactions.append(compare_and_set({}, [*changes, command("EXPIRE", key, RETIRED_SECONDS)]))
+        changes = [command("SREM", key, *batch) for batch in batched(removed, _DIGESTS_PER_COMMAND, strict=False)]
+        changes += [command("SADD", key, *batch) for batch in batched(added, _DIGESTS_PER_COMMAND, strict=False)]
+        if added:
+            changes.append(command("EXPIRE", key, RETIRED_SECONDS))
+        transactions.append(compare_and_set({}, changes))
     write_all(transactions)
 
 

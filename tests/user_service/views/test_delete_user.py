@@ -37,7 +37,8 @@ def test_nothing_of_a_deleted_user_stays_in_redis(client: APIClient, ann: dict[s
     assert client.delete(ANN).status_code == 204
 
     # A retired user is a digest, which expires within an hour.
-    assert {key.decode() for key in redis.keys("*")} <= {keys.REWRITE_REQUESTED, *map(keys.retired_users, keys.TAGS)}
+    retired = {*map(keys.retired_users, keys.TAGS), keys.retirement_times(keys.TAGS[0])}
+    assert {key.decode() for key in redis.keys("*")} <= {keys.REWRITE_REQUESTED, *retired}
 
 
 def test_other_users_are_unaffected(client: APIClient, ann: dict[str, Any]) -> None:

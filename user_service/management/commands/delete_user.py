@@ -14,7 +14,7 @@ from user_service.audit import identify_user
 from user_service.exceptions import UnknownUser
 from user_service.management.inspection import Section
 from user_service.models import User
-from user_service.services.deletion import delete_record, get_users_to_delete, remove_references
+from user_service.services.deletion import delete_record, get_users_to_delete, remove_references, validate_memory
 from user_service.store.persistence import forget_failed_rewrites, has_replicas, rewrite_append_only_files
 
 EXIT_NOT_ERASED = 3
@@ -30,8 +30,9 @@ class Command(ServiceCommand):
         "An email that has no user is still removed from these places, such as the address of a guest.\n"
         "Finally, it makes Redis rewrite its append-only file.\n"
         "It first lists their upcoming meetings. On a terminal, it then prompts for confirmation.\n\n"
-        "Exit codes: 0 if all are deleted, 1 if some do not exist (the others are deleted) or if you do not confirm,\n"
-        "2 if there is no terminal and --yes is missing, 3 if they are deleted but the rewrite has failed."
+        "Exit codes: 0 if all are deleted, 1 if some do not exist (the others are deleted), if you do not confirm,\n"
+        "or if Redis has too little memory for so many, 2 if there is no terminal and --yes is missing, 3 if they are\n"
+        "deleted but the rewrite has failed."
     )
 
     def add_arguments(self, parser: CommandParser) -> None:
@@ -42,7 +43,9 @@ class Command(ServiceCommand):
     def handle(self, *args: Any, **options: Any) -> None:
         emails = list(dict.fromkeys(options["emails"]))
         self.as_json = options["json"]
-        meetings = self._report_meetings(filter(None, get_users_to_delete(emails).values()))
+        users_by_email = get_users_to_delete(emails)
+        validate_memory(users_by_email)
+        meetings = self._report_meetings(filter(None, users_by_email.values()))
         if not options["yes"]:
             self.confirm(f"Delete {', '.join(emails)} and everything that belongs to them?")
 
