@@ -1,6 +1,6 @@
 """Sharing settings, which decide who may see a user's availability."""
 
-from collections.abc import Callable, Collection, Sequence
+from collections.abc import Callable, Sequence
 from contextlib import suppress
 from dataclasses import replace
 from functools import partial
@@ -10,6 +10,7 @@ from django.conf import settings
 from user_service.access.models import Caller, Scope
 from user_service.exceptions import UnknownUser
 from user_service.models import Availability, Sharing, SharingRule, User
+from user_service.services.users import DeletedUsers, find_next_owners
 from user_service.signals import ProgressTracker
 from user_service.store import users
 
@@ -52,12 +53,16 @@ def edit_all_sharing_lists(edit: Callable[[Sharing], Sharing], track: ProgressTr
                 users.transform(user.email, partial(_edit_list, edit))
 
 
-def remove_from_sharing_lists(emails: Collection[str], track: ProgressTracker) -> None:
-    """Remove these emails from the lists of all users. Unlike `edit_all_sharing_lists`, this loads only those users."""
-    remove = partial(_edit_list, lambda sharing: sharing.without(emails))
-    for owner_email in track(users.find_sharing_with(emails), "Sharing lists"):
+def remove_from_sharing_lists(deleted: DeletedUsers, track: ProgressTracker) -> None:
+    """Remove these users from all lists. Unlike `edit_all_sharing_lists`, this loads only the lists that have any."""
+
+    def remove(sharing: Sharing) -> Sharing:
+        next_owners = find_next_owners(deleted, sharing.user_ids.items())
+        return sharing.without({email for email in sharing.emails if email in deleted and email not in next_owners})
+
+    for owner_email in track(users.find_sharing_with(deleted), "Sharing lists"):
         with suppress(UnknownUser):  # deleted since the search
-            users.transform(owner_email, remove)
+            users.transform(owner_email, partial(_edit_list, remove))
 
 
 def bind_to_current_users(sharing: Sharing) -> Sharing:

@@ -47,14 +47,18 @@ def run_until_write(function: Callable[[], object], number: int) -> bool:
         os._exit(exit_code)
 
 
-def run_with_pause(function: Callable[[], Any], number: int, meanwhile: Callable[[], object]) -> tuple[Any, bool]:
-    """Call `meanwhile` before a function's `number`th round trip. Return its result, and whether it paused."""
+def run_with_pause(function: Callable[[], Any], step: int | bytes, meanwhile: Callable[[], object]) -> tuple[Any, bool]:
+    """Call `meanwhile` before a round trip of a function. Return its result, and whether it paused.
+
+    `step` is the number of that round trip, or a text that it is the first to contain.
+    """
     send, round_trips = AbstractConnection.send_packed_command, count(1)
     has_paused = False
 
     def pause_and_send(self: AbstractConnection, command: Sequence[bytes], check_health: bool = True) -> None:
         nonlocal has_paused
-        if next(round_trips) == number:
+        is_due = next(round_trips) == step if isinstance(step, int) else step in b"".join(command)
+        if is_due and not has_paused:
             has_paused = True
             Context().run(meanwhile)  # like another process, it shares no context variables
         send(self, command, check_health)

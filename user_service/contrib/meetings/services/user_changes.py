@@ -25,11 +25,9 @@ from user_service.contrib.meetings.models import Event, EventAggregate, FormerEm
 from user_service.contrib.meetings.services.reserved_time import get_reserved_events, sync_reservations_now
 from user_service.contrib.meetings.signals import event_users_changing
 from user_service.models import User
+from user_service.services.users import DeletedUsers, find_next_owners
 from user_service.signals import ProgressTracker
 from user_service.store.connection import Transaction
-
-# Users who are being deleted, by email. None stands for an email whose user has already been deleted.
-DeletedUsers = Mapping[str, User | None]
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -67,8 +65,9 @@ def remove_from_all_events(
 ) -> None:
     """Remove users from all events. Report each event that continues without its organizer."""
     users_by_id = {user.id: user for user in users.values() if user and user.id}
+    remove = partial(_remove_users, users, users_by_id, dict.fromkeys(users))
     for event_id in _find_events([*users, *users_by_id], track):
-        aggregate = _update_event(event_id, partial(_remove_users, users))
+        aggregate = _update_event(event_id, remove)
         if aggregate is None:
             continue
         event = aggregate.event
@@ -98,18 +97,23 @@ def remove_from_generated_title(event_id: str, name: str) -> None:
 
 
 def change_email_in_meetings(*, old_user: User, new_user: User, **kwargs: Any) -> None:
-    """Change a user's email in all events in which they have a reservation."""
+    """Change a user's email in all events in which they have a reservation.
+
+    The reservations under the new email are a copy. Each sync rewrites all of them, so only outdated ones get one: if
+    the event has changed just before the lock, or if it takes whole days, which follow a new time zone with a delay.
+    """
     for event_id in get_reserved_events([old_user.email, new_user.email], 0, FOREVER):
-        _update_event(event_id, partial(_change_email, old_user, new_user.email))
-        # The reservations under the new email are a copy, which can lack a change that preceded the lock.
-        sync_reservations_now(event_id, [new_user.email])
+        aggregate = _update_event(event_id, partial(_change_email, old_user, new_user.email))
+        is_all_day = aggregate and aggregate.event.slot and aggregate.event.all_day_date(aggregate.event.slot)
+        if is_all_day or store.is_sync_pending(event_id):
+            sync_reservations_now(event_id, [new_user.email])
 
 
 def change_email_in_all_events(*, old_user: User, new_user: User, track: ProgressTracker, **kwargs: Any) -> None:
     """Change a user's email in all events."""
     for event_id in _find_events([old_user.email], track):
-        aggregate = _update_event(event_id, partial(_change_email, old_user, new_user.email))
-        if aggregate and aggregate.event.slot:
+        _update_event(event_id, partial(_change_email, old_user, new_user.email))
+        if store.is_sync_pending(event_id):
             sync_reservations_now(event_id)
 
 
@@ -144,30 +148,38 @@ def _update_event(
     return store.update_for_user_change(event_id, edit_with_related_data)
 
 
-def _remove_users(users: DeletedUsers, aggregate: EventAggregate) -> tuple[EventAggregate, UserChange]:
+def _remove_users(
+    users: DeletedUsers, users_by_id: Mapping[str, User], emails: Mapping[str, None], aggregate: EventAggregate
+) -> tuple[EventAggregate, UserChange]:
+    """Remove the users from one event. There can be thousands, so the caller builds `users_by_id` and `emails` once."""
     event = aggregate.event
     all_participants = _get_all_participants(aggregate)
-    removed = [participant for participant in all_participants if participant.email in users]
-    names = {participant.name for participant in removed}
-    # Another participant may have taken the name of one who declined.
-    names -= {participant.name for participant in all_participants if participant.email not in users}
-    change = UserChange(emails=dict.fromkeys(users), names=dict.fromkeys(names))
-    user_ids = {user.id for user in users.values() if user}
+    owners = [owner for participant in all_participants if (owner := participant.owner)]
+    next_owners = find_next_owners(users, [(owner.email, owner.id) for owner in owners])
+    if next_owners:  # in this event, the address is theirs too
+        emails = {email: None for email in emails if email not in next_owners}
+
+    def is_deleted(owner: Owner | None) -> bool:
+        if owner is None or next_owners.get(owner.email) == owner.id:
+            return False
+        return owner.email in users or owner.id in users_by_id
 
     def edit(participant: Participant) -> Participant | None:
-        if participant.email in users:
-            return None
-        owner = participant.owner
-        is_owned = owner and (owner.id in user_ids or owner.email in users)
-        return participant.without_owner() if is_owned else participant
+        if not is_deleted(participant.owner):
+            return participant
+        return None if participant.is_user else participant.without_owner()
 
-    for user in filter(None, users.values()):
-        if _has_organizer_rights(user, aggregate):
-            aggregate = _revoke_organizer_key(aggregate, user)
-    if (booking := event.api_booking) and booking.booked_by_id in user_ids:
+    names = {participant.name for participant in all_participants if edit(participant) is None}
+    # Another participant may have taken the name of one who declined.
+    names -= {participant.name for participant in all_participants if edit(participant)}
+    change = UserChange(emails=emails, names=dict.fromkeys(names))
+
+    if organizer := next(filter(None, map(users_by_id.get, _get_organizer_ids(aggregate))), None):
+        aggregate = _revoke_organizer_key(aggregate, organizer)
+    if (booking := event.api_booking) and booking.booked_by_id in users_by_id:
         aggregate = aggregate.with_event(replace(aggregate.event, origin=replace(booking, booked_by_id=None)))
     if event.upcoming_meetings(timezone.now()):
-        count = sum(participant.email in users for participant in aggregate.user_participants)
+        count = sum(is_deleted(participant.owner) for participant in aggregate.user_participants)
         total = event.deleted_attendee_count + count
         aggregate = aggregate.with_event(replace(aggregate.event, deleted_attendee_count=total))
     return _apply_change(aggregate, change, edit)
@@ -209,15 +221,15 @@ def _get_all_participants(aggregate: EventAggregate) -> list[Participant]:
     return [*aggregate.participants.values(), *aggregate.event.absent_records]
 
 
-def _has_organizer_rights(user: User, aggregate: EventAggregate) -> bool:
-    """Return whether the user created the event or, if that is not stored, responded with the organizer's key."""
+def _get_organizer_ids(aggregate: EventAggregate) -> list[str]:
+    """Return the user who created the event or, if that is not stored, those who responded with the organizer's key."""
     event = aggregate.event
     if event.creator_id:
-        return event.creator_id == user.id
+        return [event.creator_id]
     # With ACCESS=open, an API client can use the organizer's key to add any user to a poll.
     if event.rules.takes_responses and settings.IS_OPEN:
-        return False
-    return any(other.user_id == user.id and event.has_organizer_key(other) for other in aggregate.user_participants)
+        return []
+    return [other.user_id for other in aggregate.user_participants if event.has_organizer_key(other)]
 
 
 def _revoke_organizer_key(aggregate: EventAggregate, organizer: User) -> EventAggregate:

@@ -15,6 +15,7 @@ from user_service.contrib.meetings.store.leases import (
     acquire_lease,
     extend_lease,
     get_stalled_event_ids,
+    is_sync_pending,
     release_lease,
 )
 from user_service.contrib.meetings.store.polls import (
@@ -53,6 +54,7 @@ __all__ = [
     "get_revisions",
     "get_stalled_event_ids",
     "get_user_poll_ids",
+    "is_sync_pending",
     "iter_id_pages",
     "iter_many",
     "release_lease",

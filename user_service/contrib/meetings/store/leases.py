@@ -104,6 +104,11 @@ def is_lease_held(event_id: str, token: str) -> bool:
     return bool(run(compare_and_set(if_lease_is(event_id, token), [])))
 
 
+def is_sync_pending(event_id: str) -> bool:
+    """Return whether the reservations of any user may differ from the event."""
+    return bool(run(command("EXISTS", keys.pending_reservations(event_id))))
+
+
 def get_stalled_event_ids() -> list[str]:
     """Return queued events whose sync makes no progress, at most one per bucket."""
     return [entry.member for entry in get_due_entries(keys.reservation_queue, int(time.time()))]

@@ -2,6 +2,7 @@
 
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
+from itertools import batched
 
 import orjson
 
@@ -12,17 +13,23 @@ from user_service.contrib.meetings.store.codec import decode_event
 from user_service.contrib.meetings.store.hashes import EVENT_FIELD, REVISION_FIELD, decode_aggregate, fetch_hashes
 from user_service.contrib.meetings.upgrades.stored_events import may_have_email_names, replace_email_names
 from user_service.store import keys, users
-from user_service.store.connection import command, run_all, scan, script
+from user_service.store.connection import command, group_by_slot, run_all, scan, script
 
 _EVENTS_PER_BATCH = 26  # a page of 100, and the event that shows whether another page follows, take four batches
+_EVENTS_PER_SEARCH = 200  # that one script reads, while Redis serves nobody else
 
-# Returns 1 if a value of the hash contains one of the arguments.
-_CONTAINS_SCRIPT = """
-local text = table.concat(redis.call('HVALS', KEYS[1]))
-for _, argument in ipairs(ARGV) do
-    if string.find(text, argument, 1, true) then return 1 end
+# Returns the keys of the hashes that have one of the JSON strings in ARGV[1], which are on separate lines and without
+# their quotation marks. Splitting the stored JSON at those marks is faster than decoding it.
+_CONTAINS_SCRIPT = r"""
+local function split(json, pattern) return string.gmatch(string.gsub(json, '\\"', '\1'), pattern) end
+local is_wanted, found = {}, {}
+for text in split(ARGV[1], '[^\n]+') do is_wanted[text] = true end
+for _, key in ipairs(KEYS) do
+    for text in split(table.concat(redis.call('HVALS', key)), '[^"]+') do
+        if is_wanted[text] then table.insert(found, key) break end
+    end
 end
-return 0
+return found
 """
 
 
@@ -96,9 +103,11 @@ def get_revisions(event_ids: Sequence[str]) -> dict[str, int | None]:
 
 def find_containing(event_ids: Sequence[str], values: Collection[str]) -> set[str]:
     """Return those events in which any stored string equals one of `values`. Redis searches, so this loads no event."""
-    json_strings = [orjson.dumps(value) for value in values]
-    replies = run_all([script(_CONTAINS_SCRIPT, [keys.event(event_id)], *json_strings) for event_id in event_ids])
-    return {event_id for event_id, is_found in zip(event_ids, replies, strict=True) if is_found}
+    wanted = b"\n".join(orjson.dumps(value)[1:-1] for value in values)
+    groups = group_by_slot([keys.event(event_id) for event_id in event_ids])
+    batches = (batch for group in groups for batch in batched(group, _EVENTS_PER_SEARCH, strict=False))
+    replies = run_all([script(_CONTAINS_SCRIPT, batch, wanted) for batch in batches])
+    return {key.decode().rpartition(":")[2] for reply in replies for key in reply}
 
 
 def to_visible(stored: EventAggregate, user_ids: Mapping[str, str] | None = None) -> EventAggregate:

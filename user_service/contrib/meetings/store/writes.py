@@ -126,13 +126,14 @@ def update_for_user_change(
     """Like `update`, for when users are deleted or change their email. Return None if the event no longer exists.
 
     `edit` also sees the participants of deleted users, and returns transactions that are part of the same write.
-    Removed participants keep their reservations. A booking that loses its last attendee is deleted.
+    Removed participants keep their reservations. A booking that loses its last attendee is deleted. A new email has a
+    copy of the old one's reservations, so it needs a sync only if one is pending.
 
     Raises:
         TooManyEventChanges: Every attempt conflicted with another change.
     """
     for _ in range(MAX_ATTEMPTS):
-        [fields] = fetch_hashes(keys.event(event_id))
+        fields, pending = fetch_hashes(keys.event(event_id), keys.pending_reservations(event_id))
         if not fields:
             return None
         old = decode_aggregate(event_id, fields, None)
@@ -147,9 +148,10 @@ def update_for_user_change(
             commands = [command("DEL", keys.event(event_id)), *build_canceled_commands(old, by_organizer=False)]
         elif new != old:
             new = replace(new, revision=old.revision + 1, changed_at=int(time.time()))
-            added_emails = {attendance.email for attendance in _get_attendances(new) - _get_attendances(old)}
             commands = build_save_commands(old, new, diff_fields(old, new))
-            commands += build_enqueue_sync_commands(event_id, added_emails)
+            if pending:
+                added_emails = {attendance.email for attendance in _get_attendances(new) - _get_attendances(old)}
+                commands += build_enqueue_sync_commands(event_id, added_emails)
         if commands and old.recipients:
             commands.append(_build_outbox_command(event_id, due_at=int(time.time())))
 
