@@ -78,9 +78,14 @@ def measure_downstream(name: str) -> Iterator[None]:
 
 
 def _format_failure(exc: APIException) -> str:
-    """Only the log gets OpenSSL's reason, which can name an internal host."""
+    """Add OpenSSL's reason for the log. A response lacks it, because it can name an internal host."""
+    hint = get_certificate_hint(exc)
+    return f"{exc.detail} {hint}" if hint else str(exc.detail)
+
+
+def get_certificate_hint(exc: APIException) -> str | None:
     problem = find_certificate_problem(exc)
-    return f"{exc.detail} OpenSSL reports: {problem}." if problem else str(exc.detail)
+    return f"OpenSSL reports: {problem}." if problem else None
 
 
 def get_downstream_client() -> Any:

@@ -6,6 +6,8 @@ from typing import Any
 import pytest
 from rest_framework.test import APIClient
 
+from tests.support.api.stub_server import StubServer
+from tests.support.system.certificates import NO_KEY_USAGE, create_private_ca
 from tests.support.system.commands import call, run, run_on_terminal
 from tests.support.system.servers import HOST, free_port
 from user_service.store import users
@@ -82,6 +84,18 @@ def test_unreachable_redis_is_an_error_with_its_address(variable: str) -> None:
         f"Is W2Meet running? redis should be at {HOST}:{port}. "
         "If it runs elsewhere, set REDIS_URL or REDIS_PORT.\n"
     )
+
+
+@pytest.mark.long
+def test_rejected_certificate_of_redis_is_an_error_with_its_reason(tmp_path):
+    context, authority = create_private_ca(tmp_path)
+    with StubServer() as server:
+        server.wrap(context)
+        url = f"{server.url.replace('http:', 'rediss:')}/0?ssl_ca_certs={authority}"
+
+        listed = run("user_service", "list_users", REDIS_URL=url)
+
+    assert listed.err == f"CommandError: Redis cannot be reached.\nOpenSSL reports: {NO_KEY_USAGE}.\n"
 
 
 @pytest.mark.long
