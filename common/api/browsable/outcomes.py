@@ -1,6 +1,7 @@
 """What a page of the browsable API says about its response: in a banner at its top, and at the fields of its forms."""
 
-from collections.abc import Mapping
+import re
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 from http import HTTPStatus
 from typing import Any
@@ -16,11 +17,14 @@ from common.exceptions import (
     PROBLEM_TYPE_PREFIX,
     PreconditionFailed,
     UnknownAttendees,
+    format_error,
     is_problem_document,
 )
 
 Problem = Mapping[str, Any]
 
+_MAX_ERRORS_IN_BANNER = 5
+_INDEX = re.compile(r"\[\d+\]")
 _EMAIL_TAKEN = "email-taken"
 _MEMBERS_WITH_EMAILS = ("unknown_attendees", "hidden_attendees", "people")
 
@@ -50,7 +54,15 @@ def build_error_banner(problem: Problem, body: object) -> ErrorBanner:
         email = normalize_email(body["email"])
         links = {f"Open {email}": f"/users/{quote(email, safe='@')}"}
         return ErrorBanner(f"{detail} Enter another email, or change that user.", links)
+    if isinstance(body, FormBody) and "errors" in problem:
+        return ErrorBanner(_format_form_errors(problem["errors"]))
     return ErrorBanner(detail)
+
+
+def _format_form_errors(errors: Iterable[Mapping[str, str]]) -> str:
+    """Name an error of several items once: the text `Mon-Fri 15-25` is five intervals."""
+    texts = dict.fromkeys(format_error({**error, "field": _INDEX.sub("", error["field"])}) for error in errors)
+    return "; ".join(list(texts)[:_MAX_ERRORS_IN_BANNER])
 
 
 def get_confirmation(method: str, response: Response) -> str:

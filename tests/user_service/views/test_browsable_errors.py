@@ -9,6 +9,7 @@ import pytest
 from rest_framework.test import APIClient
 
 from tests.support.api.problems import assert_problem, get_field_errors
+from tests.support.pages.browsable import read_messages
 from tests.support.pages.parsing import BROWSER, read_raw_body
 
 ANN = "/users/ann@example.org"
@@ -92,3 +93,10 @@ def test_form_points_to_raw_data_only_for_what_its_text_box_rejects(client: APIC
 
     assert "use the tab" not in week
     assert "To send <code>row</code>, use the tab" in override
+
+
+@pytest.mark.parametrize("form", [WEEK, NEW_USER])
+def test_mistake_in_a_range_of_days_is_named_once(client: APIClient, form: Form) -> None:
+    page = form.submit(client, "Mon-Fri 15-25")
+
+    assert read_messages(page, "alert").count(page.data["errors"][0]["message"]) == 1
