@@ -1,7 +1,9 @@
 """Search users. There is no index, so a search reads all users until it has enough."""
 
 import re
+import string
 import unicodedata
+from functools import lru_cache
 from itertools import chain, islice
 
 from common.domain.yielding import yield_often
@@ -14,6 +16,10 @@ USERS_PER_SCAN = 1000
 
 _ACCENTS = re.compile("[\u0300-\u036f]")  # not the marks of other scripts, which can make another letter
 _BASE_LETTERS = str.maketrans("øłđ\N{LATIN SMALL LETTER DOTLESS I}", "oldi")  # Unicode does not decompose these
+# With the @, `ann@` does not find anna@example.org.
+_PUNCTUATION = string.punctuation.replace("@", "") + "‘’ʼ‚“”„«»‐–—·・、。"  # noqa: RUF001
+_DROP_PUNCTUATION = str.maketrans("", "", _PUNCTUATION)
+_PUNCTUATION_TO_SPACES = str.maketrans(dict.fromkeys(_PUNCTUATION, " "))
 
 
 def find_users(search: str, after: str, count: int) -> list[User]:
@@ -29,9 +35,19 @@ def matches_search(search: str, user: User) -> bool:
 
 
 def contains_text(search: str, *values: str) -> bool:
-    """Return whether each word of the search is part of one of the values, regardless of case and accents."""
-    text = _fold(" ".join(values))
-    return all(word in text for word in _fold(search).split())
+    """Return whether each word of the search is part of one of the values, ignoring case, accents and punctuation."""
+    words = _parse_words(search)
+    if not words:
+        return not search.strip()  # `*` is no wildcard
+    text = _fold(" ".join(values)).translate(_DROP_PUNCTUATION)
+    return all(joined in text or spaced in text for joined, spaced in words)
+
+
+@lru_cache(maxsize=16)  # one search is compared with every user
+def _parse_words(search: str) -> list[tuple[str, str]]:
+    """Return both readings of each word: `Mary-Jane` finds `maryjane` and `mary jane`."""
+    words = [word for word in _fold(search).replace(",", " ").split() if word.strip(_PUNCTUATION)]
+    return [(word.translate(_DROP_PUNCTUATION), word.translate(_PUNCTUATION_TO_SPACES)) for word in words]
 
 
 def _fold(text: str) -> str:

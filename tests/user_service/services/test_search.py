@@ -15,12 +15,30 @@ from user_service.services.search import contains_text
         ("STRASSE", "Straße"),
         ("yilmaz", "Yılmaz"),  # noqa: RUF001
         ("민수", "김민수"),
+        ("García, José", "José García"),
+        ("García,José", "José García"),
+        ("obrien", "Pat O'Brien"),
+        ("O'Brien", "Pat O\N{RIGHT SINGLE QUOTATION MARK}Brien"),
+        ("mary-jane", "Mary Jane Doe"),
+        ("mary jane", "Mary-Jane Doe"),
+        ("Ann <user@example.org>;", "Ann"),
     ],
 )
-def test_each_word_must_occur_regardless_of_order_case_and_accents(search, name):
+def test_each_word_must_occur_regardless_of_order_case_accents_and_punctuation(search, name):
     assert contains_text(search, "user@example.org", name)
 
 
-@pytest.mark.parametrize(("search", "name"), [("jose ruiz", "José García"), ("orgjos", "José"), ("がと", "かとう")])
+@pytest.mark.parametrize(
+    ("search", "name"),
+    [
+        ("jose ruiz", "José García"),
+        ("orgjos", "José"),
+        ("がと", "かとう"),
+        ("use@example.org", "Ann"),
+        ("anna", "Ann Adams"),
+        ("12.1", "Room 12.2"),
+        ("🎉", "Ann"),
+    ],
+)
 def test_other_words_do_not_match(search, name):
     assert not contains_text(search, "user@example.org", name)
