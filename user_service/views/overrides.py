@@ -1,15 +1,19 @@
 """Endpoints for overrides. All overrides of a user share one ETag."""
 
 import datetime as dt
+from collections.abc import Mapping
 from functools import partial
+from typing import Any
 
 from django.conf import settings
+from django.utils.encoding import escape_uri_path
 from drf_spectacular.types import OpenApiTypes
 from drf_spectacular.utils import OpenApiParameter, extend_schema
 from rest_framework import status
 from rest_framework.request import Request
 from rest_framework.response import Response
 
+from common.api.cells import Link, Row
 from common.api.emails import normalize_email
 from common.api.schema import EMAIL_PARAMETER, no_content, with_etag
 from common.api.serializers import StrictSerializer
@@ -21,6 +25,7 @@ from user_service.etags import overrides_etag
 from user_service.exceptions import UnknownOverride
 from user_service.fields import DateField
 from user_service.models import User
+from user_service.serializers.forms import DAY_TEXT
 from user_service.serializers.overrides import (
     DateRangeSerializer,
     OptionalDateRangeSerializer,
@@ -64,6 +69,20 @@ class OverrideListView(ServiceView):
             return DateRangeSerializer
         return super().get_query_serializer_class()
 
+    def get_rows(self, data: Mapping[str, Any]) -> list[Row]:
+        path = escape_uri_path(self.request.path)
+        return [
+            {
+                "Date": Link(dt.date.fromisoformat(override["date"]), f"{path}/{override['date']}"),
+                "Hours": DAY_TEXT.format(override["intervals"]) or "day off",
+            }
+            for override in data["overrides"]
+        ]
+
+    def get_delete_question(self) -> str:
+        query = self.request.query_params
+        return f"Delete all overrides from {query['from']} to {query['to']}?"
+
     @extend_schema(operation_id="list_overrides", responses=OverrideListSerializer)
     def get(self, request: Request, email: str) -> Response:
         """List a user's overrides, sorted by date."""
@@ -101,6 +120,9 @@ class OverrideDetailView(ServiceView):
     related_links = settings.OVERRIDE_LINKS
     missing_error = UnknownOverride
     scopes = {"GET": _OWNER_SCOPES, "PUT": _OWNER_SCOPES, "DELETE": _OWNER_SCOPES}
+
+    def get_delete_question(self) -> str:
+        return f"Delete the override of {self.kwargs['date']}?"
 
     @extend_schema(operation_id="read_override", responses=OverrideSerializer)
     def get(self, request: Request, email: str, date: str) -> Response:

@@ -18,7 +18,7 @@ from common.api.browsable.curl import add_query, build_example_command
 from common.api.browsable.forms import build_editable_body, parse_form
 from common.api.etags import get_precondition_headers
 from common.api.raw_body import METHODS_WITH_BODY
-from common.exceptions import InvalidRequest, WrappedAPIError
+from common.exceptions import InvalidRequest, WrappedAPIError, flatten_errors, format_error
 
 if TYPE_CHECKING:
     from common.api.views import ServiceView
@@ -106,7 +106,8 @@ class Offers:
         for method, error in self._errors.items():
             if error is None or self._is_obvious(error):
                 continue
-            obstacle = obstacles.setdefault(str(error.detail), Obstacle(str(error.detail), [], []))
+            reason = "; ".join(map(format_error, flatten_errors(error.detail)))
+            obstacle = obstacles.setdefault(reason, Obstacle(reason, [], []))
             obstacle.methods.append(method)
             if error.status_code == HTTPStatus.UNAUTHORIZED:
                 body = self.get_initial_body(method)

@@ -32,7 +32,6 @@ from common.api.etags import add_variant
 from common.api.limits import MAX_ECHOED_BYTES
 from common.api.raw_body import METHODS_WITH_BODY, get_body_length
 from common.api.renderers import JSONRenderer, RendererContext
-from common.api.serializers import StrictSerializer
 from common.exceptions import PROBLEM_MEDIA_TYPE, is_problem_document
 
 if TYPE_CHECKING:  # REST framework imports the renderers while it defines the base class of views
@@ -61,8 +60,8 @@ class BrowsableAPIRenderer(renderers.BrowsableAPIRenderer):
             return ""
         self.awaits_input = self._clear_error_of_first_visit(view, request, response)
         self.offers = Offers(view, request, response)
-        # A POST that creates no resource, such as a query, is usually edited and sent again.
-        is_repeatable = request.method == "POST" and response.status_code == HTTPStatus.OK
+        # A POST that saves nothing, such as a query, is usually edited and sent again.
+        is_repeatable = request.method == "POST" and not get_confirmation("POST", response)
         keeps_input = is_repeatable or is_problem_document(data)
         self.kept_body = get_body(request, view) if keeps_input else None
         self.kept_text = view.raw_text if keeps_input else ""
@@ -93,7 +92,8 @@ class BrowsableAPIRenderer(renderers.BrowsableAPIRenderer):
             lacks_input = response.status_code == HTTPStatus.METHOD_NOT_ALLOWED
         else:
             has_parameters = bool(request.query_params.keys() - {api_settings.URL_FORMAT_OVERRIDE})
-            lacks_input = not has_parameters and response.status_code == HTTPStatus.BAD_REQUEST
+            is_invalid = response.status_code == HTTPStatus.BAD_REQUEST
+            lacks_input = is_invalid and not has_parameters and not _has_invalid_path(view, response)
         if request.method != "GET" or not lacks_input:
             return False
         response.status_code = HTTPStatus.OK
@@ -117,20 +117,24 @@ class BrowsableAPIRenderer(renderers.BrowsableAPIRenderer):
         if not (isinstance(body, FormBody) and body.errors):
             context["curl"] = build_curl_command(request, view, response.status_code)
         context["follows_form"] = request.method != "GET"
+        is_html_form = request.content_type.startswith(FormParser.media_type)
+        context["sent_html_form" if is_html_form else "sent_raw_form"] = request.method
         if view.query_serializer_class:
-            context |= self._get_query_context(view.query_serializer_class, data, request)
+            context |= self._get_query_context(view, data, request)
         if not self.awaits_input:
             context |= self._get_outcome_context(body, view, request, response)
         return context
 
-    def _get_query_context(self, query_class: type[StrictSerializer], data: Any, request: Request) -> dict[str, Any]:
+    def _get_query_context(self, view: ServiceView, data: Any, request: Request) -> dict[str, Any]:
+        query_class = view.query_serializer_class
+        assert query_class is not None
         serializer, query = query_class.shared(), parse_form(request.query_params, query_class)
         if not is_problem_document(data):
             query.texts.pop("cursor", None)  # with other parameters, it would skip the first results
         is_get = request.method == "GET"
         form = build_submitted_form(serializer, query, get_field_errors(data, query) if is_get else [])
         is_sent = is_get and any(name in serializer.fields for name in query)
-        needs_input = self.awaits_input or (is_sent and is_problem_document(data))
+        needs_input = self.awaits_input or (is_sent and (is_problem_document(data) or view.needs_other_query))
         return {
             "query_form": form,
             # More than one control would push the response off the screen.
@@ -234,6 +238,10 @@ class BrowsableAPIRenderer(renderers.BrowsableAPIRenderer):
             content = JSONRenderer().render(body, renderer_context={"indent": 4})
         form.initial["_content"] = content.decode()
         return form
+
+
+def _has_invalid_path(view: ServiceView, response: Response) -> bool:
+    return any(error["field"] in view.kwargs for error in response.data.get("errors", ()))
 
 
 def _unpack(context: RendererContext) -> tuple[ServiceView, Request, Response]:

@@ -1,4 +1,4 @@
-"""Filters and tags for the links of the browsable API."""
+"""Filters and tags for the links and tables of the browsable API."""
 
 import json
 import re
@@ -17,8 +17,10 @@ from rest_framework.status import is_success
 
 from common.api.emails import is_valid_email
 from common.api.views import ServiceView
+from common.domain.timezones import DEFAULT_TIMEZONE, get_timezone
 from common.exceptions import is_problem_document
 from common.web.links import get_service_url
+from common.web.tables import Table
 
 
 @dataclass(frozen=True, slots=True)
@@ -101,6 +103,14 @@ def related_links(view: ServiceView, response: Response) -> dict[str, str]:
     if location := response.get("Location"):
         return {f"Open {unquote(location)}": location, **links}
     return links
+
+
+@register.simple_tag
+def result_table(view: ServiceView, response: Response) -> Table | None:
+    """Return the table of the view's rows, if the response has any."""
+    data = response.data
+    rows = view.get_rows(data) if data and not is_problem_document(data) and view.request.method != "OPTIONS" else []
+    return Table(rows, get_timezone(data.get("timezone", DEFAULT_TIMEZONE))) if rows else None
 
 
 @register.simple_tag

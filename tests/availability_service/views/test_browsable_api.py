@@ -1,8 +1,10 @@
 """Pages of availability-service in a browser."""
 
 import pytest
+import requests
 from rest_framework.test import APIClient
 
+from tests.support.pages.browsable import HTML, read_links, read_messages, read_rows
 from tests.support.pages.parsing import BROWSER, read_raw_body
 from tests.support.scheduling.queries import WEEK
 from tests.support.users.factories import StoreUser
@@ -60,3 +62,50 @@ def test_the_root_links_to_all_endpoints(client: APIClient) -> None:
     assert links.pop("service") == "availability-service"
     assert links["common"] == "http://testserver/availability/common"
     assert all(client.get(link).status_code != 404 for link in links.values())
+
+
+def test_table_has_each_interval_and_cuts_a_long_list_of_names(store_user: StoreUser, client: APIClient) -> None:
+    others = [store_user(f"p{number}") for number in range(7)]
+    query = {"attendees": store_user("ann", "monday 22-24"), "optional_attendees": others}
+
+    page = client.get("/availability/common", {**query, "start": "2037-11-23"}, headers=HTML)
+
+    assert read_rows(page) == [
+        {
+            "Time": "Mon 23 Nov 2037, 22:00 to Tue 24 Nov 2037, 00:00",
+            "Minutes": "120",
+            "Free": "1",
+            "Not free": f"{' '.join(others[:5])} and 2 more",
+        }
+    ]
+
+
+def test_table_tells_the_two_passes_of_a_repeated_hour_apart(store_user: StoreUser, client: APIClient) -> None:
+    query = {"attendees": store_user("ann", "sunday 00-01"), "timezone": "Europe/Berlin", "start": "2037-10-25"}
+
+    [row] = read_rows(client.get("/availability/common", query, headers=HTML))
+
+    assert row == {"Time": "Sun 25 Oct 2037, 02:00 CEST to 02:00 CET", "Minutes": "60"}
+
+
+def test_empty_result_leads_to_the_week_of_an_attendee_without_hours(store_user, client, users, settings) -> None:
+    settings.PUBLIC_URLS = {**settings.PUBLIC_URLS, "user-service": users.url}
+    requests.post(f"{users.url}/users", json={"email": "new@example.org", "name": "New"}, timeout=30).raise_for_status()
+    query = {"attendees": ["new@example.org", store_user("ann", "monday 09-12")], **WEEK}
+
+    page = client.get("/availability/common", query, headers=HTML)
+
+    url = read_links(page)["Edit the weekly availability of new@example.org"]
+    assert url == f"{users.url}/users/new@example.org/availability"
+    assert "later end" not in read_messages(page)
+    assert "min_attendees" in read_messages(page)
+    assert '<details class="well" open>' in page.text
+
+
+def test_empty_result_for_one_attendee_advises_other_dates_but_no_quorum(store_user, client) -> None:
+    query = {"attendees": store_user("ann", "monday 09-12"), "start": "2037-11-24", "end": "2037-11-25"}
+
+    messages = read_messages(client.get("/availability/common", query, headers=HTML))
+
+    assert "Try another start or a later end." in messages
+    assert "min_attendees" not in messages

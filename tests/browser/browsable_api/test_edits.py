@@ -191,6 +191,25 @@ def test_week_from_the_page_cache_undoes_no_later_change(visitor, week, was_save
 
 
 @extended
+@pytest.mark.parametrize(
+    ("sent_tab", "form", "other_tab"), [("html", "object-form", "raw"), ("raw", "generic-content-form", "html")]
+)
+def test_form_that_was_sent_stays_in_front_whatever_another_tab_has_chosen(visitor, week, sent_tab, form, other_tab):
+    visitor.open(week)
+    visitor.evaluate(f"document.querySelector('[name={sent_tab}-tab]').click()")
+    visitor.evaluate(f"document.cookie = 'tabstyle={other_tab}-tab; path=/'")
+    set_friday(week)
+
+    assert submit(visitor, "PUT", form) == 412
+
+    visitor.evaluate("$(() => { window.isReady = true; }) && null")  # after REST framework's script has chosen a tab
+    eventually(lambda: visitor.evaluate("window.isReady"), "the scripts")
+    assert visitor.evaluate("[...document.querySelectorAll('.tab-pane.active')].map(form => form.id)") == [
+        f"put-{form}"
+    ]
+
+
+@extended
 def test_raw_data_undoes_no_change_from_another_tab(visitor, week):
     visitor.open(week)
     visitor.evaluate("document.querySelector('[name=raw-tab]').click()")

@@ -54,5 +54,5 @@ def test_search_finds_words_in_any_order_without_their_accents(system, bob, open
     requests.patch(f"{system.users}/users/{bob}", json={"name": "José García"}, timeout=30).raise_for_status()
 
     for words in ("jose garcia", "GARCÍA josé"):
-        expect(open_page(f"{system.users}/users?search={words}").get_by_role("link", name=bob)).to_be_visible()
+        expect(open_page(f"{system.users}/users?search={words}").get_by_role("cell", name=bob)).to_be_visible()
     expect(open_page(f"{system.users}/users?search=jose ruiz").get_by_role("status")).to_contain_text("Try fewer words")

@@ -1,0 +1,39 @@
+"""The values with which a view fills its table in the browsable API. A string is always shown as text."""
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from datetime import date, datetime
+from typing import Any, Self
+
+
+@dataclass(frozen=True, slots=True)
+class Link:
+    """A link. The view builds `url`, so it never is a user's text."""
+
+    text: str | date
+    url: str
+
+
+@dataclass(frozen=True, slots=True)
+class Period:
+    """From `start` to `end`, which is exclusive."""
+
+    start: datetime
+    end: datetime
+
+    @classmethod
+    def parse(cls, item: Mapping[str, Any]) -> Self:
+        """Return the period of an object in a response, which has `start` and `end`."""
+        return cls(datetime.fromisoformat(item["start"]), datetime.fromisoformat(item["end"]))
+
+
+@dataclass(frozen=True, slots=True)
+class Alert:
+    """A text that stands out. `time` says which of a row's times it is about."""
+
+    text: str
+    time: datetime | None = None
+
+
+type Cell = str | int | date | Link | Period | Alert | Sequence[Cell] | None
+type Row = Mapping[str, Cell]  # by the label of the column
