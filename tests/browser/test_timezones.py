@@ -87,7 +87,9 @@ def test_browser_without_cookies_shows_the_time_zone_of_the_event(system: System
     expect(page.locator(".facts")).to_contain_text("UTC time")
 
 
-def test_search_selects_a_time_zone_only_while_it_is_the_only_match(system: System, open_page: OpenPage) -> None:
+def test_search_selects_a_time_zone_only_for_a_whole_name_that_is_unambiguous(
+    system: System, open_page: OpenPage
+) -> None:
     page = open_page(f"{system.users}/week", timezone_id="Europe/Berlin")
     zones, search = page.get_by_label("Time zone"), page.get_by_label("Search for a city")
     nothing, several = "Not in the list. Try a large city nearby.", "Choose one of the matches in the list."
@@ -95,18 +97,44 @@ def test_search_selects_a_time_zone_only_while_it_is_the_only_match(system: Syst
     for city, tz_name, hint in [
         ("Heidelberg", "Europe/Berlin", nothing),
         ("Bern", "Europe/Berlin", nothing),  # not São Bernardo do Campo
+        ("York", "Europe/Berlin", several),  # not New York
+        ("Frankfurt", "Europe/Berlin", f"Frankfurt am Main: Europe/Berlin. {several}"),
+        ("Cordoba", "Europe/Berlin", f"Córdoba: Europe/Madrid, Córdoba: America/Argentina/Cordoba. {several}"),
+        ("London", "Europe/Berlin", f"London: Europe/London, London: America/Toronto. {several}"),
+        ("Salvador", "America/Bahia", "Salvador: America/Bahia"),
+        ("Queens", "America/New_York", "Queens: America/New_York"),
+        ("Asia/Tokyo", "Asia/Tokyo", ""),
         ("Mumb", "Europe/Berlin", f"Mumbai: Asia/Kolkata. {several}"),
         ("Hyderabad", "Europe/Berlin", f"Hyderabad: Asia/Karachi, Hyderabad: Asia/Kolkata. {several}"),
         ("東京", "Europe/Berlin", nothing),
         ("Tokyo Bay", "Europe/Berlin", nothing),
-        ("Porto", "Europe/Berlin", several),
-        ("São Paulo", "America/Sao_Paulo", ""),
+        ("Porto", "Europe/Berlin", f"Porto Alegre: America/Sao_Paulo, Porto Velho: America/Porto_Velho. {several}"),
+        ("São Paulo", "America/Sao_Paulo", "São Paulo: America/Sao_Paulo"),
         ("St. John’s", "America/St_Johns", ""),
     ]:
         search.clear()
         search.press_sequentially(city)
         expect(page.locator(".zone-search + [aria-live]")).to_have_text(hint)
         assert (city, zones.input_value()) == (city, tz_name)
+
+
+def test_search_lists_the_other_matches_of_zones_and_cities(system: System, open_page: OpenPage) -> None:
+    page = open_page(f"{system.users}/week", timezone_id="UTC")
+
+    page.get_by_label("Search for a city").fill("Salvador")
+
+    options = page.get_by_label("Time zone").locator("option")
+    expect(options).to_have_text(["UTC", "America/Bahia", "America/El_Salvador"])
+
+
+def test_search_selects_nothing_before_the_cities_have_arrived(system: System, open_page: OpenPage) -> None:
+    page = open_page(f"{system.users}/week", timezone_id="UTC")
+    page.route("**/cities.json", lambda _route: None)  # never responds
+
+    with page.expect_request("**/cities.json"):
+        page.get_by_label("Search for a city").fill("London")
+
+    expect(page.get_by_label("Time zone")).to_have_value("UTC")
 
 
 def test_search_finds_the_time_zone_of_a_large_city(system: System, open_page: OpenPage) -> None:
@@ -121,7 +149,6 @@ def test_search_finds_the_time_zone_of_a_large_city(system: System, open_page: O
         ("San Francisco", "San Francisco", "America/Los_Angeles"),
         ("Boston", "Boston", "America/New_York"),
         ("Munich", "Munich", "Europe/Berlin"),
-        ("Frankfurt", "Frankfurt am Main", "Europe/Berlin"),
         ("Krakow", "Kraków", "Europe/Warsaw"),
         ("Lodz", "Łódź", "Europe/Warsaw"),
         ("Diyarbakir", "Diyarbakır", "Europe/Istanbul"),  # noqa: RUF001

@@ -1,6 +1,7 @@
 "use strict";
 
-// Adds a search field to each time zone list, which filters its options. It selects one only while no other matches.
+// Adds a search field to each time zone list, which filters its options. It selects one only for a whole name, of
+// a zone or a city, that no other zone has: a town that the list lacks must not select a place with a similar name.
 
 const CITIES_URL = new URL("cities.json", document.currentScript.src);
 const MAX_NAMED_CITIES = 3;
@@ -23,16 +24,15 @@ function loadCities() {
   return citiesRequest;
 }
 
-/**
- * Returns the cities whose names start with these words, one for each time zone. `isComplete` is false if the last word
- * is only begun: a town that the list lacks must not select the zone of a city whose name starts like it.
- */
-function findCities(words) {
-  const begun = (cities ?? []).filter((city) => city.words.startsWith(words));
-  const complete = begun.filter((city) => `${city.words} `.startsWith(`${words} `));
-  const found = complete.length ? complete : begun;
+/** Returns the cities whose names start with these words. */
+const findCities = (words) => (cities ?? []).filter((city) => words.trim() && city.words.startsWith(words));
+
+const isNameOfZone = (words, zone) => [zone, zone.split("/").pop()].map(toWords).includes(words);
+
+/** Names the first few time zones of these cities, each with its largest one. */
+function formatCities(found) {
   const isFirstOfZone = (city) => found.find(({ zone }) => zone === city.zone) === city;
-  return { found: found.filter(isFirstOfZone), isComplete: complete.length > 0 };
+  return found.filter(isFirstOfZone).slice(0, MAX_NAMED_CITIES).map(({ name, zone }) => `${name}: ${zone}`).join(", ");
 }
 
 function addZoneSearch(select) {
@@ -49,13 +49,15 @@ function addZoneSearch(select) {
   function filterOptions() {
     if (select.value !== onlyMatch) chosenZone = select.value;
     const words = toWords(search.value);
-    const named = allOptions.filter(({ value }) => toWords(value).includes(words));
-    const { found, isComplete } = named.length ? { found: [], isComplete: true } : findCities(words);
-    const matches = named.length ? named : allOptions.filter(({ value }) => found.some(({ zone }) => zone === value));
-    onlyMatch = matches.length === 1 && isComplete ? matches[0].value : null;
+    const found = findCities(words);
+    const namesakes = found.filter((city) => city.words === words);
+    const hasZone = (someCities, value) => someCities.some(({ zone }) => zone === value);
+    const matches = allOptions.filter(({ value }) => toWords(value).includes(words) || hasZone(found, value));
+    const wholeMatches = matches.filter(({ value }) => isNameOfZone(words, value) || hasZone(namesakes, value));
+    onlyMatch = wholeMatches.length === 1 && !isWaitingForCities ? wholeMatches[0].value : null;
     select.replaceChildren(...allOptions.filter((option) => !matches.length || matches.includes(option) || option.value === chosenZone));
     select.value = onlyMatch ?? chosenZone;
-    const zonesOfCities = found.map(({ name, zone }) => `${name}: ${zone}`).slice(0, MAX_NAMED_CITIES).join(", ");
+    const zonesOfCities = formatCities(onlyMatch || namesakes.length ? namesakes : found);
     const advice = matches.length ? gettext("Choose one of the matches in the list.") : gettext("Not in the list. Try a large city nearby.");
     const needsAdvice = !onlyMatch && words.trim() && (matches.length || !isWaitingForCities);
     hint.textContent = [zonesOfCities, needsAdvice && advice].filter(Boolean).join(". ");
