@@ -1,5 +1,6 @@
 """The template context of the overrides page."""
 
+from collections.abc import Collection
 from dataclasses import dataclass
 from datetime import date
 from itertools import groupby
@@ -50,8 +51,11 @@ def build_override_ranges(overrides: Overrides) -> list[OverrideRange]:
     return ranges
 
 
-def build_missed_meeting_rows(user: User, *, with_links: bool) -> list[EventRow]:
-    """Return a row for each meeting during the user's overrides. A link is a credential, so only the user gets it."""
+def build_missed_meeting_rows(user: User, opened_ids: Collection[str], *, is_own: bool) -> list[EventRow]:
+    """Return a row for each meeting during the user's overrides.
+
+    A link is a credential. As on the start page, only the logged-in user gets it, or a browser that has opened it.
+    """
     tz = timezones.get_timezone(user.timezone)
     rows = []
     for aggregate, event, slots in get_meetings_during_overrides(user):
@@ -59,7 +63,7 @@ def build_missed_meeting_rows(user: User, *, with_links: bool) -> list[EventRow]
             when = format_slot(slots[0], tz)
         else:
             when = format_truncated_list([format_day(to_local(start, tz)) for start, _ in slots])
-        path = get_page_path(aggregate.event) if with_links else ""
+        path = get_page_path(aggregate.event) if is_own or aggregate.event.id in opened_ids else ""
         rows.append(EventRow(title=event.title, when=when, path=path))
     return rows
 

@@ -1,17 +1,25 @@
 """The forms that set and remove date overrides."""
 
-from collections.abc import Callable
+from functools import partial
 
 from django import forms
 from django.utils.translation import gettext, gettext_lazy
 
 from common.contrib.pages.forms import SerializerForm
 from common.contrib.pages.widgets import DateInput
+from common.domain import week
 from common.exceptions import PreconditionFailed
 from user_service.etags import overrides_etag
-from user_service.models import Overrides, User
+from user_service.models import User
 from user_service.serializers.overrides import DateRangeSerializer, OverrideRangeInputSerializer
-from user_service.services.overrides import build_range_removal, build_range_replacement
+from user_service.services.overrides import (
+    OverridesEdit,
+    build_range_removal,
+    build_range_replacement,
+    list_dates,
+    update_overrides,
+)
+from user_service.store import users as user_store
 from user_service.timeparse import parse_times
 
 AWAY, CUSTOM_TIMES, USUAL_WEEK = "away", "times", "week"
@@ -23,19 +31,22 @@ AVAILABILITY_CHOICES = {
 
 
 class OverridesForm(SerializerForm):
-    """A change to a user's overrides. After validation, `edit` applies it."""
+    """A change to a user's overrides. After validation, `apply` saves it."""
 
     version = forms.CharField(required=False)  # the ETag of the overrides when the page was rendered
 
-    edit: Callable[[Overrides], Overrides]
+    def build_edit(self, user: User) -> OverridesEdit:
+        raise NotImplementedError
 
-    def check_version(self, stored: User) -> None:
-        """Raise PreconditionFailed if the overrides have changed since the page was rendered.
+    def apply(self, email: str) -> User:
+        """Save the change. Raise PreconditionFailed if the overrides have changed since the page was rendered."""
+        edit = self.build_edit(user_store.get(email))
+        return update_overrides(email, edit, partial(self._check_version, edit))
 
-        An outdated form is accepted if it changes nothing, as when it is submitted twice.
-        """
+    def _check_version(self, edit: OverridesEdit, stored: User) -> None:
+        """An outdated form is accepted if it changes nothing, as when it is submitted twice."""
         is_current = self.cleaned_data["version"] == overrides_etag(stored)
-        if not is_current and self.edit(stored.overrides) != stored.overrides:
+        if not is_current and edit(stored.overrides) != stored.overrides:
             message = gettext(
                 "Your exceptions were changed after you opened this page. Check the list below, then send your change "
                 "again."
@@ -50,8 +61,10 @@ class RemoveOverridesForm(OverridesForm):
 
     def clean(self) -> None:
         first, _, last = self.cleaned_data.get("remove", "").partition("/")
-        if values := self.validate_with(DateRangeSerializer, {"from": first, "to": last}):
-            self.edit = build_range_removal(values["from"], values["to"])
+        self.cleaned_data.update(self.validate_with(DateRangeSerializer, {"from": first, "to": last}))
+
+    def build_edit(self, user: User) -> OverridesEdit:
+        return build_range_removal(self.cleaned_data["from"], self.cleaned_data["to"])
 
 
 class SetOverridesForm(OverridesForm):
@@ -66,7 +79,10 @@ class SetOverridesForm(OverridesForm):
     )
     times = forms.CharField(
         label=gettext_lazy("Times"),
-        help_text=gettext_lazy("For example 09:00 to 12:00, 14:00 to 17:30."),
+        help_text=gettext_lazy(
+            "For example 09:00 to 12:00, 14:00 to 17:30. "
+            "A range of days skips your usual days off, unless it has no others."
+        ),
         max_length=500,
         required=False,
         # The placeholder lets week.css detect an empty field, which it hides unless CUSTOM_TIMES is selected.
@@ -90,10 +106,15 @@ class SetOverridesForm(OverridesForm):
             self.add_error("times", gettext("Enter when you’re free, such as 09:00 to 12:00."))
 
         api_data = {"from": data["first"], "to": data["last"] or data["first"], "intervals": intervals}
-        values = self.validate_with(OverrideRangeInputSerializer, api_data)
-        if not values:
-            return
-        if choice == USUAL_WEEK:
-            self.edit = build_range_removal(values["from"], values["to"])
-        else:
-            self.edit = build_range_replacement(values["from"], values["to"], values["free"])
+        data.update(self.validate_with(OverrideRangeInputSerializer, api_data))
+
+    def build_edit(self, user: User) -> OverridesEdit:
+        """Times skip the user's usual days off, unless the range has no other days."""
+        data = self.cleaned_data
+        first, last = data["from"], data["to"]
+        if data["choice"] == USUAL_WEEK:
+            return build_range_removal(first, last)
+        usual_days = [day for day, quarters in zip(week.DAYS, week.to_days(user.week), strict=True) if quarters]
+        if data["choice"] == CUSTOM_TIMES and list_dates(first, last, usual_days):
+            return build_range_replacement(first, last, data["free"], usual_days)
+        return build_range_replacement(first, last, data["free"])

@@ -9,12 +9,12 @@ from django.utils import timezone
 from common.domain import timezones
 from common.web.views import PageView
 from user_service.access.permissions import get_caller
+from user_service.contrib.pages.cookies import get_recent_event_ids
 from user_service.contrib.pages.overrides.context import build_missed_meeting_rows, build_override_ranges
 from user_service.contrib.pages.overrides.forms import OverridesForm, RemoveOverridesForm, SetOverridesForm
 from user_service.contrib.pages.paths import build_navigation_context, overrides_path
 from user_service.contrib.pages.permissions import require_user_access
 from user_service.etags import overrides_etag
-from user_service.services.overrides import update_overrides
 from user_service.store import users as user_store
 
 
@@ -29,7 +29,7 @@ class OverridesPageView(PageView):
     def post(self, request: HttpRequest, email: str) -> HttpResponse:
         email = require_user_access(request, email)
         form = RemoveOverridesForm(request.POST) if "remove" in request.POST else SetOverridesForm(request.POST)
-        if form.save(lambda: update_overrides(email, form.edit, form.check_version)):
+        if form.save(lambda: form.apply(email)):
             return HttpResponseRedirect(f"{overrides_path(email)}#saved")
         return self._render(email, form)
 
@@ -48,10 +48,12 @@ class OverridesPageView(PageView):
             for name in ("first", "last"):
                 form.fields[name].widget.attrs["min"] = today.isoformat()
             ranges = build_override_ranges(user.overrides)
+            caller = get_caller(self.request)
+            opened_ids = get_recent_event_ids(self.request, caller)
             context.update(
                 timezone=user.timezone,
                 version=overrides_etag(user),
-                missed_meetings=build_missed_meeting_rows(user, with_links=get_caller(self.request).is_self(email)),
+                missed_meetings=build_missed_meeting_rows(user, opened_ids, is_own=caller.is_self(email)),
                 upcoming_ranges=[date_range for date_range in ranges if date_range.last >= today],
                 past_ranges=[date_range for date_range in ranges if date_range.last < today],
             )

@@ -12,6 +12,7 @@ import requests
 from django.test import Client
 from rest_framework.test import APIClient
 
+from tests.support.pages.page_bookings import booking_url, hours, submit
 from tests.support.pages.parsing import FormReader, find_loaded_urls, read_form, read_markup
 from tests.support.system.servers import Service
 
@@ -78,18 +79,55 @@ def test_holiday_is_saved_as_a_range_of_dates(visitor: Client, client: APIClient
 
 
 @pytest.mark.parametrize(
-    ("times", "hours"),
+    ("times", "stored"),
     [
         ("09:00 to 12:00", "09:00 to 12:00"),
         ("9-12, 14.15\N{EN DASH}15:30 and 18 until 24:00", "09:00 to 12:00, 14:15 to 15:30, 18:00 to 24:00"),
         ("14:00 to 16:00; 9:00 to 12:00; 12:00 to 13:00", "09:00 to 13:00, 14:00 to 16:00"),
     ],
 )
-def test_times_can_be_written_in_any_usual_way(visitor: Client, client: APIClient, times: str, hours: str) -> None:
+def test_times_can_be_written_in_any_usual_way(visitor: Client, client: APIClient, times: str, stored: str) -> None:
     assert save(visitor, first=day(0), choice="times", times=times).status_code == HTTPStatus.FOUND
 
-    assert fetch_overrides(client) == {day(0): hours}
-    assert get_row_texts(visitor.get(PAGE)) == [f"{format_range(0)} Free {hours}"]
+    assert fetch_overrides(client) == {day(0): stored}
+    assert get_row_texts(visitor.get(PAGE)) == [f"{format_range(0)} Free {stored}"]
+
+
+def test_range_with_times_skips_the_usual_days_off(visitor: Client, client: APIClient) -> None:
+    client.put("/users/ann@example.org/availability", hours("09:00", "17:00"), format="json")
+    monday = -SUMMER.weekday()
+    save(visitor, first=day(monday + 5))
+
+    for _ in range(2):  # the form can be sent twice
+        response = save(visitor, first=day(monday), last=day(monday + 13), choice="times", times="9 to 12")
+        assert response.status_code == HTTPStatus.FOUND
+
+    workdays = {day(monday + number): "09:00 to 12:00" for number in (*range(5), *range(7, 12))}
+    assert fetch_overrides(client) == {**workdays, day(monday + 5): ""}
+    assert "A range of days skips your usual days off" in visitor.get(PAGE).text
+
+
+@pytest.mark.parametrize("intervals", [[], [{"day": "monday", "start": "09:00", "end": "17:00"}]])
+def test_range_of_only_days_off_gets_the_times(visitor: Client, client: APIClient, intervals: list[Any]) -> None:
+    client.put("/users/ann@example.org/availability", {"intervals": intervals}, format="json")
+    saturday = 5 - SUMMER.weekday()
+
+    save(visitor, first=day(saturday), last=day(saturday + 1), choice="times", times="9 to 12")
+
+    assert fetch_overrides(client) == dict.fromkeys([day(saturday), day(saturday + 1)], "09:00 to 12:00")
+
+
+def test_missed_meeting_has_a_link_only_in_a_browser_that_has_opened_it(
+    visitor: Client, guest: Client, client: APIClient
+) -> None:
+    client.put("/users/ann@example.org/availability", hours("09:00", "17:00"), format="json")
+    path = submit(visitor, booking_url(["ann@example.org"]), title="Plans")["Location"]
+    visitor.get(path)
+
+    save(visitor, first="2030-01-07")
+
+    assert f'<li><a href="{path}"><bdi>Plans</bdi></a>' in visitor.get(PAGE).text
+    assert "<li><bdi>Plans</bdi>" in guest.get(PAGE).text
 
 
 def test_consecutive_dates_with_the_same_times_are_one_line(visitor: Client, client: APIClient) -> None:
