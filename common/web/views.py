@@ -12,6 +12,7 @@ from django.shortcuts import render
 from django.template.response import SimpleTemplateResponse
 from django.utils.cache import patch_vary_headers
 from django.utils.decorators import method_decorator
+from django.utils.http import MAX_URL_LENGTH
 from django.utils.module_loading import import_string
 from django.utils.translation import gettext, gettext_lazy, ngettext
 from django.views.decorators.gzip import gzip_page
@@ -90,7 +91,10 @@ def _echoes_too_much(request: HttpRequest, response: HttpResponseBase) -> bool:
 
 
 def _redirect_to_login(request: HttpRequest) -> HttpResponse:
-    return HttpResponseRedirect(f"{LOGIN_PATH}?{urlencode({NEXT_PARAM: request.get_full_path()})}")
+    next_url = request.get_full_path()
+    if len(next_url) > MAX_URL_LENGTH:  # the login would ignore it, and Django may reject the redirect
+        return HttpResponseRedirect(LOGIN_PATH)
+    return HttpResponseRedirect(f"{LOGIN_PATH}?{urlencode({NEXT_PARAM: next_url})}")
 
 
 def render_cross_service_form(

@@ -25,6 +25,7 @@ from common.web.links import NEXT_PARAM, get_page_url
 from common.web.views import PageView, format_exception
 
 MIN_MEETING_SIZE = 2
+MAX_REDIRECT_LENGTH = 8_000  # Django allows 16 kB, which is all that a proxy may buffer for the headers together
 
 
 class AvailabilityQueryView(PageView):
@@ -41,7 +42,9 @@ class AvailabilityQueryView(PageView):
             status = HTTPStatus.BAD_REQUEST if form.is_bound else HTTPStatus.OK
             return self.render_to_response({"form": form}, status=status)
         if "last_day" in request.GET:  # the form was submitted: redirect to the canonical URL of its query
-            return HttpResponseRedirect(f"{request.path}?{encode_params(form.to_query_dict())}")
+            canonical_url = f"{request.path}?{encode_params(form.to_query_dict())}"
+            if len(canonical_url) <= MAX_REDIRECT_LENGTH:
+                return HttpResponseRedirect(canonical_url)
 
         query_string = build_query_string(form)
         context = {

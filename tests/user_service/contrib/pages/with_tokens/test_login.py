@@ -36,6 +36,14 @@ def test_login_returns_to_the_page_that_needed_it(ann: str) -> None:
     assert browser.get(next_url).status_code == 200
 
 
+def test_query_that_is_too_long_to_return_to_still_leads_to_the_login(system: dict[str, Service]) -> None:
+    attendees = [f"firstname.lastname.{number}@example.org" for number in range(600)]
+
+    page = requests.get(f"{system['suggestion-service'].url}/find", {"attendees": attendees}, timeout=30)
+
+    assert (page.status_code, page.url) == (200, f"{system['user-service'].url}/login")
+
+
 def test_other_services_redirect_to_the_login_of_user_service(system: dict[str, Service]) -> None:
     service, login = system["suggestion-service"].url, f"{system['user-service'].url}/login"
     next_url = f"/find?attendees={ANN}"
