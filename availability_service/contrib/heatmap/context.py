@@ -6,6 +6,7 @@ from typing import Any, NamedTuple
 
 from django.utils.html import format_html, format_html_join
 from django.utils.safestring import SafeString
+from django.utils.translation import gettext
 
 from availability_service.contrib.heatmap import grid
 from availability_service.contrib.heatmap.models import Heatmap
@@ -41,6 +42,8 @@ def build_page_context(heatmap: Heatmap) -> dict[str, Any]:
     return {
         "has_result": True,
         "people": formatting.format_attendees(query.all_attendees, common_time.names),
+        "optional": formatting.format_attendees(query.optional_attendees, common_time.names),
+        "quorum": query.quorum if query.quorum < len(query.attendees) else None,
         "timezone_name": window.tz.key,
         "first_day": to_local(window.start, window.tz),
         "last_day": to_local(window.end - 1, window.tz),
@@ -53,10 +56,21 @@ def build_page_context(heatmap: Heatmap) -> dict[str, Any]:
         "hidden_before": visible_hours.start,
         "hidden_after": visible_hours.stop % HOURS_PER_DAY,
         "levels": grid.build_legend_levels(len(common_time.attendee_index.emails)),
+        "signs": _build_signs(cells),
         "details": grid.build_details(heatmap, cells),
         "include_names": query.include_names,
         "best_cells": [cell for cell in cells if cell.is_best],
     }
+
+
+def _build_signs(cells: list[grid.Cell]) -> list[tuple[grid.Cell, str]]:
+    """Return a cell with each sign that the map uses, and what the sign means."""
+    cells_by_meaning = {
+        gettext("best hours"): (cell for cell in cells if cell.is_best),
+        gettext("more for a part of the hour"): (cell for cell in cells if cell.hour.partly),
+        gettext("can’t meet"): (cell for cell in cells if cell.lacks_quorum),
+    }
+    return [(cell, meaning) for meaning, matching in cells_by_meaning.items() if (cell := next(matching, None))]
 
 
 def _build_table(days: grid.Days, visible_hours: range) -> Table:

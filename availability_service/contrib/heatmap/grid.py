@@ -29,12 +29,12 @@ class Cell(NamedTuple):
 
     Attributes:
         start: Naive local time in the time zone of the query.
-        level: The color, from 0 (nobody is available) to MAX_LEVEL (everyone is).
+        level: The color, from 0 (nobody is available, or `lacks_quorum`) to MAX_LEVEL (everyone is).
         text: The number of available attendees, with `+` if more are available for a part of the hour.
         anchor: The id of the page element that lists the attendees. Hours with the same attendees share one.
         is_best: The hour ranks first among those that are not past: by the minutes in which the quorum is met, then by
-            the available attendees.
-        lacks_quorum: The hour has as many attendees as the best ones, but not those who are required.
+            the available attendees. An hour that `lacks_quorum` is never best.
+        lacks_quorum: Some attendees are available, but they cannot meet, and their number does not show that.
     """
 
     hour: Hour
@@ -83,8 +83,10 @@ def build_cells(heatmap: Heatmap) -> Days:
     ranks = ((hour.quorum_minutes, hour.throughout.bit_count()) for hour in upcoming)
     best_minutes, best_count = max(ranks, default=(0, 0))
     has_best = bool(best_minutes or best_count)
+    matters_who_is_free = bool(query.optional_attendees) or len(heatmap.common_time.build_quorums()) > 1
     label = gettext("%(day)s %(start)s to %(end)s: %(free)s of %(people)s free")
     partly_label = gettext("%(day)s %(start)s to %(end)s: %(free)s of %(people)s free, %(partly)s for a part of it")
+    unfit_suffix = ", " + gettext("can’t meet")
 
     anchors: dict[Hashable, str] = {}
     days = []
@@ -105,16 +107,18 @@ def build_cells(heatmap: Heatmap) -> Days:
                 "partly": partly_count,
             }
             details_key = _get_details_key(hour, include_names=query.include_names)
-            can_be_best = has_best and hour.start >= heatmap.earliest_start
+            lacks_quorum = matters_who_is_free and bool(free_count or partly_count) and not hour.quorum_minutes
+            can_be_best = has_best and hour.start >= heatmap.earliest_start and not lacks_quorum
+            counts_label = (partly_label if partly_count else label) % label_values
             cell = Cell(
                 hour=hour,
                 start=start.replace(tzinfo=None),
-                level=_compute_level(free_count, attendee_count),
+                level=0 if lacks_quorum else _compute_level(free_count, attendee_count),
                 text=f"{free_count or ''}{'+' if partly_count else ''}",
-                label=(partly_label if partly_count else label) % label_values,
+                label=counts_label + unfit_suffix if lacks_quorum else counts_label,
                 anchor=anchors.setdefault(details_key, f"who-{len(anchors)}"),
                 is_best=can_be_best and hour.quorum_minutes == best_minutes and free_count == best_count,
-                lacks_quorum=best_minutes > 0 and not hour.quorum_minutes and free_count >= best_count,
+                lacks_quorum=lacks_quorum,
             )
             cells.append(cell)
         days.append(cells)
@@ -170,10 +174,11 @@ def build_details(heatmap: Heatmap, cells: Iterable[Cell]) -> dict[str, list[Nam
     hours = {cell.anchor: cell.hour for cell in cells}
     list_count = 2 * len(hours)  # most hours have two lists: free and not free
     max_names = max(MIN_NAMES_PER_LIST, min(MAX_NAMES_PER_LIST, MAX_NAMES_PER_PAGE // list_count))
-    return {anchor: _build_name_lists(heatmap.common_time, hour, max_names) for anchor, hour in hours.items()}
+    optional = set(heatmap.common_time.query.optional_attendees)
+    return {anchor: _build_name_lists(heatmap.common_time, hour, optional, max_names) for anchor, hour in hours.items()}
 
 
-def _build_name_lists(common_time: CommonTime, hour: Hour, max_names: int) -> list[NameList]:
+def _build_name_lists(common_time: CommonTime, hour: Hour, optional: set[str], max_names: int) -> list[NameList]:
     """Return who is available throughout the hour, who for a part of it, and who is not."""
     index, include_names = common_time.attendee_index, common_time.query.include_names
     counts = {"free": hour.throughout.bit_count(), "people": len(index.emails)}
@@ -188,6 +193,8 @@ def _build_name_lists(common_time: CommonTime, hour: Hour, max_names: int) -> li
     for title, attendees in sections:
         display_names = get_display_names(index.to_emails(attendees), common_time.names) if include_names else {}
         emails = list(display_names)[:max_names]
+        for email in optional.intersection(emails):
+            display_names[email] = gettext("%(name)s (optional)") % {"name": display_names[email]}
         if attendees == hour.partly:
             minutes = hour.count_minutes(index, index.to_bitmask(emails))
             template = gettext("%(name)s (%(minutes)s minutes)")

@@ -27,12 +27,13 @@ from common.scheduling.models import CommonTime, ResolvedQuery
 from tests.support.pages.parsing import BROWSER, find_loaded_urls, read_markup
 from tests.support.scheduling.queries import WEEK
 from tests.support.system.servers import HOST, Service, free_port
-from tests.support.users.factories import ALWAYS, StoreUser
+from tests.support.users.factories import ALWAYS, StoreUser, emails
 
 PATH, API = "/heatmap", "/availability/heatmap"
 PUBLIC_URLS = {"user-service": "https://week.example.org", "suggestion-service": "https://find.example.org"}
 MONDAY = {"start": "2026-11-23", "end": "2026-11-24"}
 CELL = re.compile(r'<a class="h\d[^"]*" href="#([^"]+)"')
+SIGN = re.compile(r'<li><span class="(h\d[^"]*)">(.*?)</span> (.*?)</li>')
 DETAILS = re.compile(r'<a id="(who-\d+)" hidden></a>\s*<section>(.*?)</section>')
 
 
@@ -325,3 +326,56 @@ def test_names_are_in_alphabetical_order(store_user: StoreUser, client: APIClien
 
     assert "anna, Ben, Élodie and Zoe" in page
     assert "4 of 4 free: anna, Ben, Élodie, Zoe" in get_attendee_lists(page)
+
+
+@pytest.mark.time_machine("2026-11-22T00:00Z")  # past hours are never the best
+def test_hours_without_a_required_attendee_are_set_apart_and_explained(
+    store_user: StoreUser, client: APIClient
+) -> None:
+    required = [store_user("ann", "monday 09-13"), store_user("bob", "monday 10-12:30")]
+    query = {"attendees": required, "optional_attendees": store_user("cyd", "monday 09-10", "monday 11-12"), **MONDAY}
+
+    page = client.get(PATH, query).text
+
+    assert re.findall(r'<a class="(h\d[^"]*)"[^>]*>(.*?)</a>', page) == [
+        ("h0 unfit", "2"),
+        ("h6", "2"),
+        ("h9 best", "3"),
+        ("h3", "1+"),
+    ]
+    assert "09:00 to 10:00: 2 of 3 free, can’t meet" in page
+    assert "optional: Cyd" in page
+    assert "2 of 3 free: Ann, Cyd (optional) Not free: Bob" in get_attendee_lists(page)
+    assert SIGN.findall(page) == [
+        ("h9 best", "3", "best hours"),
+        ("h3", "1+", "more for a part of the hour"),
+        ("h0 unfit", "2", "can’t meet"),
+    ]
+
+
+def test_optional_attendees_alone_never_look_like_a_meeting(store_user: StoreUser, client: APIClient) -> None:
+    query = {"attendees": store_user("ann"), "optional_attendees": store_user("cyd", "monday 09-10"), **MONDAY}
+
+    assert re.findall(r'<a class="(h\d[^"]*)"', client.get(PATH, query).text) == ["h0 unfit"]
+
+
+def test_hours_keep_their_colors_if_only_the_number_of_attendees_counts(
+    store_user: StoreUser, client: APIClient
+) -> None:
+    attendees = [store_user("ann", "monday 09-11"), store_user("bob", "monday 10-11"), store_user("cyd")]
+
+    page = client.get(PATH, {"attendees": attendees, "min_attendees": 2, **MONDAY}).text
+
+    assert re.findall(r'<a class="(h\d)', page) == ["h3", "h6"]
+    assert "can’t meet" not in page
+    assert "with at least 2 of them" in page
+
+
+def test_a_form_with_600_addresses_gets_a_page(store_user: StoreUser, client: APIClient) -> None:
+    known = [store_user("ann", "monday 09-12"), store_user("bob", "monday 11-13")]
+    attendees = " ".join([*known, *(f"firstname.lastname.{email}" for email in emails(598))])
+
+    page = client.get(PATH, {"attendees": attendees, "start": "2026-11-23", "last_day": "2026-11-23"})
+
+    assert (page.status_code, page["Content-Type"]) == (200, "text/html; charset=utf-8")
+    assert len(CELL.findall(page.text)) == 4

@@ -103,7 +103,8 @@ def test_best_hours_are_those_in_which_the_meeting_is_possible(store_user: Store
     image = draw(teacher, optional_attendees=others, **MONDAY)
 
     marks = [(cell.findtext("text"), cell.attrib["class"].split()[1:]) for cell in get_hours(image)]
-    assert marks == [("2", ["unfit"]), ("1", []), ("2", ["best"])]
+    assert marks == [("2", ["unfit"]), ("1", ["unfit"]), ("2", ["best"])]
+    assert "can’t meet" in [element.text for element in image.iter("text")]
 
 
 def test_no_hour_is_best_if_no_one_is_free(store_user: StoreUser, draw: Draw) -> None:
