@@ -56,7 +56,7 @@ def test_start_page_has_the_form_or_redirects_to_the_login(
             page = visitor.get("/start").content.decode()
             assert ("Create the link" in page) == (status == 200)
             assert ('class="button" href="/event/new"' in page) == (status == 302)
-            assert ("Log in to create a poll." in page) == (status == 302)
+            assert ('<a href="/event/new">Log in</a> to create a poll.' in page) == (status == 302)
             assert "No one needs an account." not in page
             assert visitor.get("/event/new").status_code == status
 
