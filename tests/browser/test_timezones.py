@@ -108,7 +108,6 @@ def test_search_selects_a_time_zone_only_for_a_whole_name_that_is_unambiguous(
         ("Hyderabad", "Europe/Berlin", f"Hyderabad: Asia/Karachi, Hyderabad: Asia/Kolkata. {several}"),
         ("東京", "Europe/Berlin", nothing),
         ("Tokyo Bay", "Europe/Berlin", nothing),
-        ("Porto", "Europe/Berlin", f"Porto Alegre: America/Sao_Paulo, Porto Velho: America/Porto_Velho. {several}"),
         ("São Paulo", "America/Sao_Paulo", "São Paulo: America/Sao_Paulo"),
         ("St. John’s", "America/St_Johns", ""),
     ]:

@@ -26,10 +26,12 @@ class HeatmapForm(AvailabilityQueryForm):
         super().clean()
 
     def to_api_query_dict(self) -> QueryDict:
-        """Return only the parameters that /availability/heatmap accepts."""
-        return super().to_query_dict()
+        """Return the parameters with which /availability/heatmap draws the same map."""
+        params = super().to_query_dict()
+        params.setdefault("end", self.validated_data["window"].to_params()["end"])  # the API's default is earlier
+        return params
 
     def to_query_dict(self) -> QueryDict:
-        params = self.to_api_query_dict()
+        params = super().to_query_dict()
         params.update(self._meeting_params)
         return params

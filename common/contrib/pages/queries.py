@@ -1,6 +1,7 @@
 """The form for an availability query, and the query strings of links to its result."""
 
 from collections.abc import Mapping
+from dataclasses import replace
 from datetime import date, timedelta
 from typing import Any, ClassVar, Self
 
@@ -113,6 +114,11 @@ class AvailabilityQueryForm(SerializerForm):
         # A script selects the browser's time zone. Without JavaScript, times are in UTC.
         data = {"timezone": timezones.DEFAULT_TIMEZONE, **self.api_params}
         self.validated_data = self.validate_with(self.serializer_class, data)
+        if "end" not in data and (window := self.validated_data.get("window")):
+            # The API's default window ends in the middle of a day, but the pages name whole days.
+            last_day = timezones.to_local(window.end - 1, window.tz).date()
+            _, end_of_day = timezones.get_day_bounds(last_day, window.tz)
+            self.validated_data["window"] = replace(window, end=end_of_day)
 
     def _get_end_param(self, last_day: date) -> Any:
         """Return the API's exclusive `end` for the inclusive last day."""

@@ -379,3 +379,15 @@ def test_a_form_with_600_addresses_gets_a_page(store_user: StoreUser, client: AP
 
     assert (page.status_code, page["Content-Type"]) == (200, "text/html; charset=utf-8")
     assert len(CELL.findall(page.text)) == 4
+
+
+@pytest.mark.time_machine("2030-01-07T09:20Z")
+def test_the_map_and_its_picture_show_the_last_day_to_its_end(store_user: StoreUser, client: APIClient) -> None:
+    ann, last_hour = store_user("ann", "monday 23-24"), "Mon 14 Jan 23:00 to 00:00: 1 of 1 free"
+
+    page = client.get(PATH, {"attendees": ann}).text
+
+    assert last_hour in page
+    [picture_url] = re.findall('href="([^"]+format=svg)"', page)
+    assert last_hour in client.get(unescape(picture_url)).text
+    assert last_hour not in client.get(API, {"attendees": ann, "format": "svg"}).text

@@ -153,12 +153,12 @@ def test_days_follow_the_time_zone_and_include_the_last_one() -> None:
     assert form.to_query_dict()["end"] == "2026-11-29"
 
 
-def test_empty_days_mean_the_default_window() -> None:
+def test_empty_days_mean_the_default_window_and_the_rest_of_its_last_day() -> None:
     form = build_form(f"attendees={ANN}&start=&last_day=&min_attendees=&timezone=UTC")
 
     assert form.is_valid()
     assert form.query.window.start == minute("2026-11-26T10:00Z")
-    assert form.query.window.end == minute("2026-12-03T10:00Z")
+    assert form.query.window.end == minute("2026-12-04T00:00Z")
     assert form.to_query_dict() == QueryDict(f"attendees={ANN}&timezone=UTC")
 
 

@@ -202,15 +202,30 @@ def test_each_suggestion_has_a_calendar_file_of_its_own(two_attendees: list[str]
         assert event.dtend.value - event.dtstart.value == timedelta(hours=1)
 
 
+@pytest.mark.time_machine("2030-01-07T09:20Z")
+def test_the_last_day_is_searched_to_its_end(
+    store_user: StoreUser, users: Service, availability: Service, find: Find
+) -> None:
+    ann = store_user("ann", "monday 14-15", timezone="Europe/Berlin")
+    requests.put(f"{users.url}/users/{ann}/overrides/2030-01-07", json={"intervals": []}, timeout=30).raise_for_status()
+
+    page = find(attendees=ann, timezone="Europe/Berlin", last_day="")
+
+    assert "Mon 7 Jan – Mon 14 Jan 2030" in page_text(page)
+    assert rows(page) == [["Mon 14 Jan, 14:00 to 15:00", "Free"]]
+    assert "end=" not in query_string_of(page)  # the link stays up to date
+
+
 def test_a_meeting_past_the_default_window_has_a_calendar_file(
     store_user: StoreUser, availability: Service, find: Find
 ) -> None:
     with time_machine.travel(datetime(2030, 1, 7, 9, 20, tzinfo=UTC), tick=False):
-        page = find(attendees=store_user("ann", "monday 09-11"), prefer="last", step=30, timezone="UTC", last_day="")
+        ann = store_user("ann", "monday 23-24", "tuesday 00-02")
+        page = find(attendees=ann, prefer="last", step=30, timezone="UTC", last_day="")
 
-        assert rows(page)[0][0] == "Mon 14 Jan, between 09:00 and 10:30"
+        assert rows(page)[0][0] == "Mon 14 Jan, between 23:00 and Tue 15 Jan, 00:30"
         link = links(page, "Add to my calendar")[0]
-        assert "DTSTART:20300114T090000Z" in Client().get(link).text
+        assert "DTSTART:20300114T230000Z" in Client().get(link).text
 
 
 def test_the_calendar_file_is_empty_if_the_time_is_no_longer_free(
