@@ -71,6 +71,11 @@ class QueryCommand(ServiceCommand):
             columns["missing"] = [
                 ", ".join(index.to_emails(index.everyone & ~interval.present)) for interval in intervals
             ]
+            if pool_attendees := set(common_time.query.pool_attendees):
+                columns["from the pools"] = [
+                    ", ".join(email for email in index.to_emails(interval.present) if email in pool_attendees)
+                    for interval in intervals
+                ]
         self.write_table(list(columns), list(zip(*columns.values(), strict=True)))
 
 

@@ -118,6 +118,14 @@ def test_someone_who_can_never_come_does_not_change_the_best_series(client, five
         assert (best["start"], best["meetings_count"]) == ("2030-01-07T19:00:00+00:00", 12)
 
 
+def test_command_names_who_is_free_in_the_pools(five_and_rooms):
+    options = ["--pool", email("hall"), email("shed"), "--start", "2030-01-07"]
+
+    output = call("suggest", *five_and_rooms["attendees"], *options)
+
+    assert [line.split("\t")[-1] for line in output.out.splitlines()] == ["from the pools", email("hall")]
+
+
 def test_command_does_not_report_unused_pool_members_as_absent(five_and_rooms):
     options = ["--repeat", "weekly", "--start", "2030-01-07", "--end", "2030-04-01"]
 

@@ -1,5 +1,6 @@
 """The meetings of all users in a period, for `list_meetings`."""
 
+from collections import Counter
 from collections.abc import Iterator, Mapping
 from typing import Any, NamedTuple
 from zoneinfo import ZoneInfo
@@ -37,27 +38,38 @@ def build_day_sheet(users: Mapping[str, User], window: Interval, tz: ZoneInfo) -
     lines.sort(key=lambda line: (_localize(line, tz.key), line.aggregate.event.title, line.aggregate.event.id))
     report = find_conflicts([line.aggregate for line in lines], start, end)
 
+    name_counts = Counter(user.name for user in users.values())
+    namesakes = {email for email, user in users.items() if name_counts[user.name] > 1}
+
+    def label(name: str | None, email: str | None) -> str | None:
+        return f"{name} ({email})" if email in namesakes else name
+
     records = []
     rows = []
     for line in lines:
         event, slot = line.aggregate.event, _localize(line, tz.key)
         booking_id = (event.booking_id or event.id) if event.api_booking else None
         names = [_get_name(line, attendee, users) for attendee in line.attendees]
+        emails = [_get_email(attendee) for attendee in line.attendees]
         conflicts = _list_conflicts(line, report, users)
         records.append(
             {
                 **serialize_interval(slot, tz),
                 "title": event.title,
+                "place": event.place,
                 "kind": KINDS[type(event.origin)],
                 "id": booking_id,
                 "names": names,
+                "emails": emails,
                 "conflicts": conflicts,
             }
         )
-        not_free = "; ".join(": ".join(filter(None, [each["name"], REASONS[each["because"]]])) for each in conflicts)
-        row = [format_interval(slot, tz), event.title, ", ".join(names)]
-        rows.append([*row, booking_id or EMPTY_CELL, not_free or EMPTY_CELL])
-    return Section("meetings", records, (f"time in {tz.key}", "title", "attendees", "id", "not free"), rows)
+        reasons = ((label(each["name"], each["email"]), REASONS[each["because"]]) for each in conflicts)
+        not_free = "; ".join(": ".join(filter(None, reason)) for reason in reasons)
+        attendees = ", ".join(filter(None, map(label, names, emails, strict=True)))
+        cells = [format_interval(slot, tz), event.title, event.place, attendees, booking_id, not_free]
+        rows.append([cell or EMPTY_CELL for cell in cells])
+    return Section("meetings", records, (f"time in {tz.key}", "title", "place", "attendees", "id", "not free"), rows)
 
 
 def _iter_lines(aggregate: EventAggregate, window: Interval, tz: ZoneInfo) -> Iterator[_Line]:
@@ -78,6 +90,10 @@ def _get_name(line: _Line, attendee: Participant, users: Mapping[str, User]) -> 
     """Return the name to print. An API booking stores only emails."""
     user = users.get(attendee.email) if line.aggregate.event.api_booking else None
     return user.name if user else attendee.name
+
+
+def _get_email(attendee: Participant) -> str | None:
+    return attendee.owner.email if attendee.owner and attendee.owner.email else None
 
 
 def _list_conflicts(line: _Line, report: ConflictReport, users: Mapping[str, User]) -> list[dict[str, Any]]:

@@ -26,7 +26,7 @@ def names(api_request: Any, book: Any) -> None:
 def test_sheet_has_each_meeting_once_and_no_credential(
     api_request: Any, book: Any, create_event: Any, respond: Any
 ) -> None:
-    book("visit-1", hour(9), ANN, BEN, RED)
+    book("visit-1", hour(9), ANN, BEN, RED, place="Hall 2")
     poll = create_event(**MONDAY)
     api_request("PUT", f"{poll.path}/people/Benny", {"email": BEN})
     respond(poll, "Gus", {"date": "2030-01-07", "start": "09:00", "end": "18:00"})
@@ -35,9 +35,16 @@ def test_sheet_has_each_meeting_once_and_no_credential(
     options = (*ON_MONDAY, "--timezone", "Europe/Berlin")
 
     assert list_lines(*options) == [
-        ["time in Europe/Berlin", "title", "attendees", "id", "not free"],
-        ["Mon 2030-01-07 10:00-11:00", "Interview", "Ann Lee, Ben Ode, Red Room", "visit-1", "Ben Ode: an override"],
-        ["Mon 2030-01-07 13:00-14:00", "Team lunch", "Benny, Gus", "-", "Benny: an override"],
+        ["time in Europe/Berlin", "title", "place", "attendees", "id", "not free"],
+        [
+            "Mon 2030-01-07 10:00-11:00",
+            "Interview",
+            "Hall 2",
+            "Ann Lee, Ben Ode, Red Room",
+            "visit-1",
+            "Ben Ode: an override",
+        ],
+        ["Mon 2030-01-07 13:00-14:00", "Team lunch", "-", "Benny, Gus", "-", "Benny: an override"],
     ]
     output = call("list_meetings", *options, "--json").out
     assert poll.path.rpartition("/")[2] not in output
@@ -45,11 +52,32 @@ def test_sheet_has_each_meeting_once_and_no_credential(
         "start": "2030-01-07T13:00:00+01:00",
         "end": "2030-01-07T14:00:00+01:00",
         "title": "Team lunch",
+        "place": None,
         "kind": "poll",
         "id": None,
         "names": ["Benny", "Gus"],
+        "emails": [BEN, None],
         "conflicts": [{"name": "Benny", "email": BEN, "because": "date"}],
     }
+
+
+def test_list_of_one_user_has_the_place(book: Any) -> None:
+    book("one", hour(9), place="Hall 2")
+
+    assert [line[3] for line in list_lines(ANN)] == ["place", "Hall 2"]
+    assert json.loads(call("list_meetings", ANN, "--json").out)["results"][0]["place"] == "Hall 2"
+
+
+def test_namesakes_have_their_email_even_in_different_meetings(api_request: Any, book: Any) -> None:
+    api_request("PATCH", f"/users/{BEN}", {"name": "Ann Lee"})
+    book("one", hour(9), ANN, RED)
+    book("two", hour(10), BEN)
+    api_request("PUT", f"/users/{BEN}/overrides/2030-01-07", {"intervals": []})
+
+    assert [line[3:] for line in list_lines(*ON_MONDAY)[1:]] == [
+        [f"Ann Lee ({ANN}), Red Room", "one", "-"],
+        [f"Ann Lee ({BEN})", "two", f"Ann Lee ({BEN}): an override"],
+    ]
 
 
 def test_period_is_today_unless_it_is_given(book: Any, time_machine: Any) -> None:
@@ -87,7 +115,7 @@ def test_all_day_meeting_is_one_line_on_its_date(api_request: Any, create_event:
     api_request("PUT", f"/users/{BEN}/overrides/2030-01-07", {"intervals": []})
 
     assert list_lines("--from", "2030-01-06", "--to", "2030-01-08", "--timezone", "America/Los_Angeles")[1:] == [
-        ["Mon 2030-01-07 00:00 to Tue 2030-01-08 00:00", "Team lunch", "Ann, Ben", "-", "Ben: an override"]
+        ["Mon 2030-01-07 00:00 to Tue 2030-01-08 00:00", "Team lunch", "-", "Ann, Ben", "-", "Ben: an override"]
     ]
 
 
@@ -95,7 +123,7 @@ def test_booking_that_lost_an_attendee_is_marked(book: Any) -> None:
     book("one", hour(9))
     call("delete_user", BEN, "--yes")
 
-    assert list_lines(*ON_MONDAY)[1][2:] == ["Ann Lee", "one", "a deleted attendee"]
+    assert list_lines(*ON_MONDAY)[1][3:] == ["Ann Lee", "one", "a deleted attendee"]
 
 
 @pytest.mark.parametrize(

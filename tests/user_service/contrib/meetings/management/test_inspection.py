@@ -15,9 +15,9 @@ FROM_MONDAY = ("--from", "2030-01-07")
 
 def test_list_meetings_has_one_line_for_each_meeting_or_series(poll_id: str) -> None:
     assert call("list_meetings", RED, *FROM_MONDAY).out.splitlines() == [
-        "next\trepeat\ttitle\torganizer\tid or link\tnot free because of",
-        "Mon 2030-01-07 09:00-10:00\tweekly\tInterview\t-\tStandup-1\t-",
-        f"Mon 2030-01-07 12:00-13:00\t-\tTeam lunch\t{ANN}\thttp://w2.test/event/{poll_id}\t-",
+        "next\trepeat\ttitle\tplace\torganizer\tid or link\tnot free because of",
+        "Mon 2030-01-07 09:00-10:00\tweekly\tInterview\t-\t-\tStandup-1\t-",
+        f"Mon 2030-01-07 12:00-13:00\t-\tTeam lunch\t-\t{ANN}\thttp://w2.test/event/{poll_id}\t-",
     ]
     (later,) = call_json("list_meetings", RED, "--from", "2030-01-08")["results"]
     assert (later["start"], later["kind"], later["url"]) == ("2030-01-14T09:00:00+00:00", "api_booking", None)

@@ -41,7 +41,7 @@ def test_put_that_only_ends_the_conflict_of_a_deletion_sends_no_email(office):
     [item] = office.call("GET", "/bookings?conflicts=true").json()["results"]
     assert item["conflicts"]
 
-    office.call("PUT", "/bookings/interview", item)
+    office.call("PUT", "/bookings/interview", item | {"needs_substitute": False})
 
     assert office.receive() == []
     assert office.call("GET", "/bookings?conflicts=true").json()["results"][0]["conflicts"] == []

@@ -261,9 +261,9 @@ def test_day_sheet_names_her_only_on_the_dates_that_she_attends(poll, book):
     sheet = commands.call("list_meetings", "--from", "2030-01-07", "--to", "2030-01-21").out
 
     assert [line.split("\t") for line in sheet.splitlines()[1:]] == [
-        ["Mon 2030-01-07 09:00-10:00", "Lunch", "Ben, Dora", "-", "-"],
-        ["Mon 2030-01-14 09:00-10:00", "Interview", "Dora", "interview", "-"],
-        ["Mon 2030-01-21 09:00-10:00", "Lunch", "Ben, Dora", "-", "-"],
+        ["Mon 2030-01-07 09:00-10:00", "Lunch", "-", "Ben, Dora", "-", "-"],
+        ["Mon 2030-01-14 09:00-10:00", "Interview", "-", "Dora", "interview", "-"],
+        ["Mon 2030-01-21 09:00-10:00", "Lunch", "-", "Ben, Dora", "-", "-"],
     ]
 
 

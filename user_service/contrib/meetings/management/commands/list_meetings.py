@@ -23,7 +23,7 @@ from user_service.contrib.meetings.services.agenda import (
     iter_calendar_owners,
 )
 from user_service.fields import DateField
-from user_service.management.inspection import Section
+from user_service.management.inspection import EMPTY_CELL, Section
 from user_service.store import users
 
 
@@ -79,7 +79,12 @@ def _list_user(email: str, period: Mapping[str, Any]) -> Section:
     user = users.get(email)
     tz = get_timezone(period.get("timezone") or user.timezone)
     meetings = get_user_meetings(user, *_get_window(_get_first_date(period, tz), period.get("to"), tz))
-    return build_meeting_section(user, [Occurrence(meeting.slots, meeting) for meeting in meetings], "next", tz)
+    section = build_meeting_section(user, [Occurrence(meeting.slots, meeting) for meeting in meetings], "next", tz)
+    position = section.columns.index("title") + 1
+    for meeting, record, row in zip(meetings, section.records, section.rows, strict=True):
+        record["place"] = meeting.event.place
+        row.insert(position, meeting.event.place or EMPTY_CELL)
+    return section._replace(columns=[*section.columns[:position], "place", *section.columns[position:]])
 
 
 def _get_first_date(period: Mapping[str, Any], tz: ZoneInfo) -> date:
