@@ -1,6 +1,7 @@
 """Scan the XML of a workbook for what calamine does not report, or only after it has taken the memory."""
 
 import io
+import posixpath
 import re
 import zipfile
 from collections import defaultdict
@@ -71,13 +72,18 @@ class SheetScan:
 def scan_sheets(content: bytes, chosen: str) -> tuple[list[SheetScan], list[str]]:
     """Return the scans of the chosen sheet, or else of all visible ones, and the names of the visible ones."""
     archive = zipfile.ZipFile(io.BytesIO(content))
-    parts = {member.filename.lower(): member for member in archive.infolist()}
-    size = sum(part.file_size for name, part in parts.items() if re.fullmatch("xl/(?:_rels/)?(?!calc)[^/]+", name))
+    parts = {_resolve("", member.filename): member for member in archive.infolist()}
+    package = fromstring(archive.open(parts["_rels/.rels"]).read(_MAX_ROW_BYTES))  # noqa: S314 - expat limits entities
+    [path] = (_resolve("", link.attrib["Target"]) for link in package if link.attrib["Type"].endswith("officeDocument"))
+    folder, slash, file_name = path.rpartition("/")
+    beside = re.compile(f"{re.escape(folder + slash)}(?:_rels/)?(?!calcchain\\.xml$)[^/]+")  # has the texts and styles
+    size = sum(part.file_size for name, part in parts.items() if beside.fullmatch(name))
     if size > MAX_MIB << 20:
         raise FileFormatError(f"The texts and styles may have at most {MAX_MIB} MiB. Save the sheet as CSV UTF-8.")
-    workbook, links = map(fromstring, map(archive.read, ["xl/workbook.xml", "xl/_rels/workbook.xml.rels"]))
-    paths = {link.get("Id"): re.sub("^(?:/?xl/)?", "xl/", link.attrib["Target"].lower()) for link in links}
-    xml = archive.read(parts["xl/sharedstrings.xml"]) if "xl/sharedstrings.xml" in parts else b""
+    links_path = _resolve(folder, f"_rels/{file_name}.rels")
+    workbook, links = map(fromstring, map(archive.read, [parts[path], parts[links_path]]))
+    paths = {link.get("Id"): _resolve(folder, link.attrib["Target"]) for link in links}
+    xml = archive.read(part) if (part := parts.get(_resolve(folder, "sharedStrings.xml"))) else b""
     strings = re.split(rb"<(?:\w+:)?si\b", xml, maxsplit=_MEMORY_BUDGET // _BYTES_PER_VALUE)[1:]
     budget = _MEMORY_BUDGET - 2 * len(content) - size - len(strings) * _BYTES_PER_VALUE
     is_uncalculated = any(each.get("fullCalcOnLoad") in ("1", "true") for each in workbook.iterfind("{*}calcPr"))
@@ -88,6 +94,11 @@ def scan_sheets(content: bytes, chosen: str) -> tuple[list[SheetScan], list[str]
         if name in ([chosen] if chosen else visible):
             scans.append(SheetScan(name, archive.open(parts[paths[link]]), strings, budget, is_uncalculated))
     return scans, visible
+
+
+def _resolve(folder: str, target: str) -> str:
+    """Return the name of a part. Like calamine, ignore its letter case and the direction of its slashes."""
+    return posixpath.join(folder, target.replace("\\", "/")).removeprefix("/").lower()
 
 
 @lru_cache(maxsize=1024)

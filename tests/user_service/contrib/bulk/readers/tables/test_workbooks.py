@@ -1,5 +1,7 @@
 """Import of Excel workbooks."""
 
+import io
+import zipfile
 from datetime import date, timedelta
 
 import pytest
@@ -70,6 +72,40 @@ def test_time_cell_is_read_like_its_text_unless_the_clock_is_given(import_bytes,
 
     import_bytes(workbook, "--24-hour")
     assert get_week(client) == "mon 01:00-05:00"
+
+
+def move_parts(workbook, names, targets):
+    """Replace a text in the names of the entries, and one in the relationships."""
+    file = io.BytesIO()
+    with zipfile.ZipFile(io.BytesIO(workbook)) as old, zipfile.ZipFile(file, "w", zipfile.ZIP_DEFLATED) as new:
+        for name in old.namelist():
+            content = old.read(name).decode()
+            new.writestr(name.replace(*names), content.replace(*targets) if name.endswith(".rels") else content)
+    return file.getvalue()
+
+
+@pytest.mark.parametrize(
+    ("names", "targets"),
+    [
+        (("/", "\\"), ("", "")),
+        (("", ""), ("worksheets/", "worksheets\\")),
+        (("xl/", "XL/"), ("", "")),
+        (("xl/", "book/"), ("xl/", "/book/")),
+        (("xl/", ""), ("xl/", "")),
+        (("workbook.xml", "workbook2.xml"), ("workbook.xml", "workbook2.xml")),
+        (("xl/worksheets/", "sheets/"), ("worksheets/", "/sheets/")),
+    ],
+)
+def test_parts_are_found_and_limited_wherever_the_relationships_put_them(import_bytes, client, names, targets):
+    def import_moved(**parts):
+        rows = [HEADER, ["Ida Holm", b't="s"><v>0</v>', "Mon", timedelta(hours=9), timedelta(hours=12)]]
+        return import_bytes(move_parts(build_workbook({"Staff": rows}, **parts), names, targets))
+
+    strings = f"<si><t>{IDA}</t></si>"
+
+    assert (import_moved(strings=strings).code, get_week(client)) == (0, "mon 09:00-12:00")
+    assert "The cell XFD1048576 makes" in import_moved(strings=strings, more_rows=STRAY_CELL).err
+    assert "texts and styles" in import_moved(strings=strings + " " * (32 << 20)).err
 
 
 def test_date_of_1900_is_dropped_from_a_time(import_bytes, client):
