@@ -21,10 +21,17 @@ _LATE_EVENING = "21:00"
 _NOON = "12:00"
 # Taking am for pm, as in 6pm-9am or 09:00-05:00, always gives a longer night.
 _MAX_NIGHT_MINUTES = 12 * 60
+# A night from the evening may be longer, for a handover. Earlier, 12:30-01:00 is more likely a lunch.
+_EVENING = "17:00"
+_HANDOVER_MINUTES = 30
 
 
 class AmbiguousRangeError(ValueError):
     """A range could be meant on a 12-hour or a 24-hour clock."""
+
+
+class NightError(AmbiguousRangeError):
+    """A range from the afternoon or evening crosses midnight, but is too long for a night, or none is allowed."""
 
 
 class Range(NamedTuple):
@@ -111,7 +118,8 @@ def parse_range(text: str, groups: Sequence[str], *, allows_nights: bool = False
     if span is None and has_one_meridiem:
         raise AmbiguousRangeError(f"{text!r} has am or pm on only one time. Add it to both, as in 9am-5pm.")
     if span is None:
-        raise AmbiguousRangeError(
+        error = NightError if start.format() >= "13:00" else AmbiguousRangeError
+        raise error(
             f"{text!r} ends before it starts. Write 17:00 or 5pm for the afternoon. "
             "A night needs two ranges: until 24:00, and from 00:00 on the next day."
         )
@@ -156,7 +164,8 @@ def _find_span(start: _Time, end: _Time) -> _Span | None:
 def _find_night(text: str, start: _Time, end: _Time) -> Range | None:
     """Return a range that crosses midnight as it is written, or None if it is so long that it may be a slip."""
     minutes = _to_minutes(MIDNIGHT) - _to_minutes(start.format()) + _to_minutes(end.format())
-    if start.format() >= MIDNIGHT or minutes > _MAX_NIGHT_MINUTES:
+    handover = _HANDOVER_MINUTES if start.format() >= _EVENING else 0
+    if start.format() >= MIDNIGHT or minutes > _MAX_NIGHT_MINUTES + handover:
         return None
     return Range(
         text,

@@ -10,6 +10,7 @@ from xml.sax.saxutils import escape
 from tests.support.system.commands import call
 
 IDA = "ida@example.org"
+ALWAYS_WORKS = "a column Availability with text such as 'Mon-Fri 9-12, 13-17'"
 _MAIN = 'xmlns="http://schemas.openxmlformats.org/spreadsheetml/2006/main"'
 _RELATIONSHIPS = "http://schemas.openxmlformats.org/officeDocument/2006/relationships"
 _PACKAGE = 'xmlns="http://schemas.openxmlformats.org/package/2006/relationships"'

@@ -9,10 +9,11 @@ from common.domain import week
 from user_service.contrib.bulk.models import Hours, Shift
 from user_service.serializers.availability import IntervalSerializer, serialize_week
 from user_service.serializers.forms import MAX_TEXT_LENGTH, format_week
-from user_service.timeparse import parse_partial_week
+from user_service.timeparse import parse_days, parse_partial_week
 
 WEEK_EXAMPLE = "Mon-Fri 9:00-17:00; Sat 10:00-12:00"
-_NIGHT_END = 6 * 60 // week.QUARTER_MINUTES
+EVERY_DAY = "Mon-Sun"
+_HALF_DAY = week.QUARTERS_PER_DAY // 2
 _DAYS_OFF = tuple(Shift(day, 0, week.QUARTERS_PER_DAY, is_off=True) for day in range(len(week.DAYS)))
 
 
@@ -46,9 +47,10 @@ def add_hours(earlier: Hours, later: Hours) -> Hours:
 
 
 @lru_cache(maxsize=4096)
-def subtract_break(hours: Hours, text: str) -> Hours:
-    """Remove a range such as 12-13 from each shift. Raise ValueError with a message for the user."""
-    shifts = [shift for shift in hours if not shift.is_off]
+def subtract_break(hours: Hours, text: str, days: str = EVERY_DAY) -> Hours:
+    """Remove a range such as 12-13 from each shift on `days`. Raise ValueError with a message for the user."""
+    day_names = parse_days(days)
+    shifts = [shift for shift in hours if not shift.is_off and week.DAYS[shift.day] in day_names]
     if not shifts:
         return hours
     if any(shift.next_day_end for shift in shifts):
@@ -61,12 +63,15 @@ def subtract_break(hours: Hours, text: str) -> Hours:
         raise ValueError(f"The break {text[:64]!r} must be one range of times. Give each break its own column.")
     if pause.is_off:
         return hours
-    # Beside a shift from 9 AM, 01:00 may well mean 1 PM.
-    if pause.next_day_end or pause.end <= min(_NIGHT_END, *(shift.start for shift in shifts)):
+    if pause.next_day_end:
         raise ValueError(f"The break {text[:64]!r} is at night. Write one in the daytime, such as 13:00-13:30.")
+    later = pause._replace(start=pause.start + _HALF_DAY, end=min(pause.end + _HALF_DAY, week.QUARTERS_PER_DAY))
+    if not any(map(pause.overlaps, shifts)) and any(map(later.overlaps, shifts)):
+        raise ValueError(f"The break {text[:64]!r} is outside the shift. Write {later.times}, or leave its cell empty.")
     before = (shift._replace(end=min(shift.end, pause.start)) for shift in shifts)
     after = (shift._replace(start=max(shift.start, pause.end)) for shift in shifts)
-    return (*(part for part in (*before, *after) if part.start < part.end), *(each for each in hours if each.is_off))
+    untouched = (shift for shift in hours if shift not in shifts)
+    return (*(part for part in (*before, *after) if part.start < part.end), *untouched)
 
 
 @lru_cache(maxsize=4096)

@@ -6,7 +6,7 @@ from itertools import chain
 
 from user_service.contrib.bulk.models import ColumnChoices
 from user_service.contrib.bulk.readers.tables.columns import Column, Name, find_by_header
-from user_service.contrib.bulk.readers.tables.hour_values import TICKS, has_range, is_clock_time
+from user_service.contrib.bulk.readers.tables.hour_values import DECIMAL, TICKS, has_range, is_clock_time
 from user_service.contrib.bulk.readers.tables.timezones import parse_timezone
 from user_service.contrib.bulk.readers.tables.week_columns import WeekFinder
 from user_service.contrib.bulk.readers.tables.week_layouts import WeekLayout, is_range
@@ -15,11 +15,9 @@ from user_service.contrib.bulk.readers.values import can_parse
 NO_COLUMN = "none"
 FILL_DOWN = "If hours without a name and an email belong to the person above them, pass --fill-down."
 TIMEZONE = "If the file gives no time zone for a new user, pass --timezone."
-LAYOUT = (
-    "Hours need a row for each person or shift, with the times in the cells and the days in the same cells "
-    "(Mon-Fri 9-17), in the headers (Mon, or Mon start and Mon end), or in a column Day. "
-    "Columns for the days may also have an x, beside the times of the row's shift."
-)
+ALWAYS_WORKS = "For any hours, you can write a column Availability with text such as 'Mon-Fri 9-12, 13-17'."
+LAYOUT = f"Hours need a row for each person or shift, with the times in the cells. {ALWAYS_WORKS}"
+TRANSPOSE = f"This table has a column for each person. Transpose it to a row for each person. {ALWAYS_WORKS}"
 CLOCK = "If the workbook's times are on the 24-hour clock, so that 1:00 is at night, pass --24-hour."
 ABSENCES = (
     "This seems to be a list of absences, which this command does not store. Follow the recipe Absences in "
@@ -27,7 +25,8 @@ ABSENCES = (
 )
 LOST_DAY = (
     "The hours in column {number}, {header!r}, would be lost. Give it a header such as Tuesday or Mon end. "
-    "To leave it out, pass --availability-column for each other column of hours, or --availability-column none."
+    "To leave it out, pass --availability-column for each other column of hours, or --availability-column none. "
+    f"{ALWAYS_WORKS}"
 )
 _MEANINGS = {"HOURS": "'8-12, 14-18' or off", "WEEK": "'Mon-Fri 8-12; Sat 9-11'", "TIME": "8:15", "ZONE": "Asia/Tokyo"}
 _TICKS = "    This makes each day with {} free at its row's times in {}. Do not choose it if that marks days off."
@@ -60,7 +59,7 @@ def format_no_hours(others: list[Column], finder: WeekFinder, options: list[str]
     if with_times and not finder.layouts:
         lines.append(f"The times in {_format_headers(with_times)} are left out. {LAYOUT}")
     elif others and not finder.layouts:
-        lines.append("If a column has free time, name it with --availability-column.")
+        lines.append(f"If a column has free time, name it with --availability-column. {ALWAYS_WORKS}")
     return "\n".join(lines + options)
 
 
@@ -98,8 +97,9 @@ def format_replacements(
     for row in week.columns[0].sample if week else ():
         if week and (any(row[column.index] for column in own) or week.may_be_shift(row)):
             for cell in week.find_unclear_cells(row):
-                kinds[cell] = "WEEK" if week.is_one_cell else "TIME" if is_clock_time(cell) else "HOURS"
-    cells = [cell for cell in kinds if cell not in choices.replacements and cell.replace("\n", "").isprintable()]
+                is_time = is_clock_time(cell) or DECIMAL.fullmatch(cell)
+                kinds[cell] = "WEEK" if week.is_one_cell else "TIME" if is_time else "HOURS"
+    cells = [c for c in kinds if c not in choices.replacements.values() and c.replace("\n", "").isprintable()]
     lines = [f"  --replace {shlex.quote(cell)} {kinds[cell]}" for cell in cells[:_MAX_CANDIDATES]]
     lines += [_SHIFT] if week and not (week.shift or week.is_one_cell) and TICKS & set(map(str.lower, cells)) else []
     examples = "; ".join(f"{kind}: {_MEANINGS[kind]}" for kind in sorted(set(kinds.values())))
@@ -109,7 +109,9 @@ def format_replacements(
 def format_breaks(columns: list[Column], breaks: list[Column]) -> list[str]:
     """Return the option for each column that seems to have breaks, and for its cells that cannot be read."""
     lines = []
-    for column in breaks:
+    if single_times := [column for column in breaks if not any(map(has_range, column.values))]:
+        lines.append(f"These breaks are not subtracted: {_format_headers(single_times)}. {ALWAYS_WORKS}")
+    for column in (each for each in breaks if each not in single_times):
         lines.append(f"If these times are breaks, add:\n{_format_option(columns, 'break', [column])}")
         unclear = [cell for cell in dict.fromkeys(column.values) if has_range(cell) and not is_range(cell)]
         lines += [f"  --replace {shlex.quote(cell)} HOURS" for cell in unclear[:_MAX_CANDIDATES] if cell.isprintable()]

@@ -15,7 +15,7 @@ from user_service.contrib.bulk.exceptions import FileFormatError
 from user_service.contrib.bulk.hours import WEEK_EXAMPLE, parse_hours, subtract_break
 from user_service.contrib.bulk.models import ColumnChoices, ColumnSelection, Hours, ImportRow
 from user_service.contrib.bulk.readers.rows import build_error_row, skip_if_without_email, validate_row
-from user_service.contrib.bulk.readers.tables.advice import CLOCK, FILL_DOWN, NO_COLUMN
+from user_service.contrib.bulk.readers.tables.advice import ALWAYS_WORKS, CLOCK, FILL_DOWN, NO_COLUMN
 from user_service.contrib.bulk.readers.tables.columns import Column
 from user_service.contrib.bulk.readers.tables.headers import Role, is_secondary
 from user_service.contrib.bulk.readers.tables.hour_values import find_stray_hours, has_range, is_day_off
@@ -171,11 +171,11 @@ def _parse_row(layout: Layout, header: CSVRow, row: CSVRow, cells: list[str], em
             raise ValidationError({"timezone": [str(exc)]}) from None
     hours, warnings = _parse_hours(layout.week, cells, layout.choices) if layout.week else ((), [])
     try:
-        for column in layout.breaks:
+        for column, days in layout.breaks.items():
             if (pause := cells[column.index]) and hours and not is_day_off(pause):
-                hours = subtract_break(hours, pause)
+                hours = subtract_break(hours, pause, days)
     except ValueError as exc:
-        raise ValidationError({"intervals": [str(exc)]}) from None
+        raise ValidationError({"intervals": [f"{exc} {ALWAYS_WORKS}"]}) from None
     return ImportRow(row.line, data, other_emails=emails[1:], warnings=warnings, hours=hours)
 
 
@@ -190,6 +190,7 @@ def _parse_hours(week: WeekLayout, cells: list[str], choices: ColumnChoices) -> 
         # Unlike "Intervals", other headers often have remarks such as "flexible" below them, which cost no user.
         if week.columns[0].words != "intervals" and not has_range(week.build_text(cells)):
             return (), [f"The availability is not imported. {message}"]
-    elif choices.sheet and not choices.is_24_hour and week.needs_24_hour_clock(cells):
-        message += f" {CLOCK}"
+    else:
+        needs_clock = choices.sheet and not choices.is_24_hour and week.needs_24_hour_clock(cells)
+        message += f" {CLOCK if needs_clock else ALWAYS_WORKS}"
     raise ValidationError({"intervals": [message]})

@@ -25,6 +25,7 @@ _FIRST_DAY = rf"{'|'.join(_ENGLISH_DAYS)}|mo|tu|we|th|fr|sa|su|m(?=-)|di|mi|do|s
 _HOUR = r"(?:2[0-4]|[01]?\d)"
 _SUFFIX = r" ?(?:[ap]\.?m?\.?|h|uhr)"
 _TIME = rf"(?:{_HOUR}(?:[:.h]\d\d(?::\d\d)?)?(?:{_SUFFIX})?|[0-2]\d[0-5]\d|noon|midnight)"
+DECIMAL = re.compile(rf"{_HOUR}[.,]\d+")  # a spreadsheet turns a typed 8.30 into 8.3, which cannot be read
 # Within a longer run of digits and dashes, a range is part of a date or a phone number.
 _RANGE = rf"(?<![\d/.+]){_TIME}\s*(?:[-\u2010-\u2015\u2212~]|to|till?|until|bis|[aà])\s*{_TIME}(?!\d|[-/]\d)"
 _ANY_RANGE = re.compile(rf"(?<!\d-){_RANGE}", re.IGNORECASE)

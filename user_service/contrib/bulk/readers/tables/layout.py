@@ -21,6 +21,7 @@ class Layout(NamedTuple):
 
     Attributes:
         fields: The columns beside the name, the email, the week and its breaks, by kind.
+        breaks: The days of each column of breaks.
         has_responses: Whether the rows are the responses to a form.
         advice: The options that would import the hours or the time zones that are left out.
         repeat_error: The error, if any, that stops the import as soon as a person has a second row with hours.
@@ -30,7 +31,7 @@ class Layout(NamedTuple):
     person: Person
     fields: dict[str, Column]
     week: WeekLayout | None
-    breaks: list[Column]
+    breaks: dict[Column, str]
     choices: ColumnChoices
     has_responses: bool
     advice: str = ""
@@ -40,7 +41,7 @@ class Layout(NamedTuple):
     def used(self) -> dict[str, list[Column]]:
         used = {"email": self.person.emails, "name": self.person.name.columns}
         used |= {kind: [column] for kind, column in self.fields.items()}
-        used |= {"break": self.breaks} if self.breaks else {}
+        used |= {"break": list(self.breaks)} if self.breaks else {}
         return used | ({"availability": self.week.columns} if self.week else {})
 
 
@@ -56,7 +57,7 @@ def select_layout(table: Table, choices: ColumnChoices) -> Layout:
     if not choices.email and week_columns.lists_absences(columns, emails, f"{choices.sheet} {table.header.title}"):
         raise FileFormatError(advice.ABSENCES)
     if not emails and any(row.has_email and parse_header(row.cells[0]).kind == "email" for row in rows):
-        raise FileFormatError("This table has a column for each person. Transpose it to a row for each person.")
+        raise FileFormatError(advice.TRANSPOSE)
     try:
         person = _select_person(columns, emails, names, choices)
     except FileFormatError as exc:
@@ -64,6 +65,10 @@ def select_layout(table: Table, choices: ColumnChoices) -> Layout:
         options = advice.format_options(columns, emails, week_columns.WeekFinder(columns), zones, choices)
         options += [advice.TIMEZONE] if options or choices.availability else []
         raise FileFormatError("\n".join([str(exc), *advice.format_people(columns, emails, names), *options])) from None
+    if choices.replacements:  # an empty cell stays, or every empty column would seem to be filled
+        sample = [[cell and choices.replacements.get(cell, cell) for cell in row] for row in sample]
+        own = [*person.emails, *person.name.columns]
+        columns = [each if each in own else Column(each.index, each.header.text, sample) for each in columns]
     return _build_layout(columns, person, table.header.title, choices)
 
 
@@ -77,21 +82,25 @@ def _build_layout(columns: list[Column], person: Person, title: str, choices: Co
     # In a Google Groups export, the time zone belongs to the join time, not to the member.
     candidates = [] if choices.timezone or find_by_header(columns, "Join hour") else others
     timezone, zones = find_timezone_columns(candidates, person.emails, choices)
-    if choices.timezone.lower() not in ("", advice.NO_COLUMN):
-        timezone = _get_column(columns, choices.timezone)
+    is_named = choices.timezone.lower() not in ("", advice.NO_COLUMN)
+    timezone = _get_column(columns, choices.timezone) if is_named else timezone
     fields = ({"timezone": timezone} if timezone else {}) | fields
     others = [column for column in others if column is not timezone]
     if advice.NO_COLUMN in map(str.lower, choices.availability):
-        return Layout(columns, person, fields, None, breaks, choices, week_columns.has_responses(columns, None))
+        return Layout(columns, person, fields, None, {}, choices, week_columns.has_responses(columns, None))
 
     finder = week_columns.WeekFinder(others)
     chosen = [_get_column(columns, choice) for choice in choices.availability]
     if set(chosen) & set(breaks):
         raise FileFormatError("Name a column in --availability-column or in --break-column, but not both.")
     week = finder.choose(chosen) if chosen else next(iter(finder.listed), None)
+    if chosen and not week:
+        options = advice.format_options(columns, own, finder, zones, replace(choices, availability=()))
+        raise FileFormatError("\n".join(["These columns fit hours on different days.", *options]))
     if week and set(week.columns) <= set(finder.day_columns) and not week.has_any_hours:
         raise FileFormatError(f"These columns have days, but no times. {advice.LAYOUT}")
-    layout = Layout(columns, person, fields, week, breaks, choices, week_columns.has_responses(columns, week))
+    break_days = {column: finder.get_break_days(column, week) for column in breaks}
+    layout = Layout(columns, person, fields, week, break_days, choices, week_columns.has_responses(columns, week))
     options = advice.format_options(columns, own, finder, zones, choices)
     offered_week, offered_zone = week or next(iter(finder.layouts), None), timezone or next(iter(zones), None)
     has_zones = choices.default_timezone or (timezone and all(timezone.cells))
@@ -112,7 +121,7 @@ def _build_layout(columns: list[Column], person: Person, title: str, choices: Co
     others += [each for each in week.columns if len(each.words) > 1 and find_by_header(columns, each.words)[0] != each]
     options += remedies
     message = "\n".join(advice.format_doubts(week, others, title) + options) if (others or title) and not chosen else ""
-    is_free_time = week.is_one_cell and week_columns.is_free_time(week.columns[0]) and len(finder.layouts) == 1
+    is_free_time = week.is_one_cell and week_columns.is_free_time(week.columns[0]) and len(finder.all_layouts) == 1
     if zones or (message and (not is_free_time or advice.has_open_shifts(week, own))):
         raise FileFormatError(message or "\n".join(options))
     return layout._replace(advice="\n".join(remedies), repeat_error="" if layout.has_responses else message)

@@ -3,6 +3,8 @@
 import re
 from collections import defaultdict
 
+from user_service.contrib.bulk.exceptions import FileFormatError
+from user_service.contrib.bulk.hours import EVERY_DAY
 from user_service.contrib.bulk.readers.tables import hour_values as values
 from user_service.contrib.bulk.readers.tables.columns import Column
 from user_service.contrib.bulk.readers.tables.week_layouts import Times, WeekLayout
@@ -18,8 +20,8 @@ _SHIFT = re.compile("days?|workingdays|(?:start|end|from|to|in|out)(?:time)?|tim
 # These only tell a start from an end, and have no column read.
 _START = re.compile(r"\b(?:starts?|begin|from|in|first day|von|beginn|debut|desde|inicio)\b(?: times?)?(?: \d$)?")
 _END = re.compile(r"\b(?:ends?|finish|to|until|out|last day|bis|ende|fin|hasta)\b(?: times?)?(?: \d$)?")
-_DAYS_OFF = re.compile(r"\b(?:off|not?|non|rest|unavailable|closed)\b")
-_BREAK = re.compile("(?:lunch|(?:lunch |meal )?breaks?|(?:mittags)?pause|descanso)(?: ?time)?")
+_DAYS_OFF = re.compile(r"\b(?:off|not?|non|rest|unavailable|closed|except)\b")
+_BREAK = re.compile(r"(?:lunch|meal|(?:lunch |meal )?breaks?|(?:mittags)?pause|descanso)(?: ?time| \d)?")
 _ABSENCE = re.compile(
     r"absen[ct]|(?<!last )\bleave\b(?! time)|vacation|holiday|time off|\bpto\b|\bsick|out of office|"
     r"abwesen|urlaub|\bcong[eé]s?\b|ausencia|vacaciones",
@@ -30,6 +32,7 @@ _TIMESTAMP_HEADER = re.compile(
     r"time ?stamp|submitted (?:at|on)|(?:submission|submit|completion) (?:date|time)|date submitted|zeitstempel|"
     "horodat|marca temporal|carimbo"
 )
+_BREAK_DAYS = "The break {!r} may be for only some days. Name its days in its header, as in Mon-Thu lunch."
 
 
 class WeekFinder:
@@ -42,23 +45,20 @@ class WeekFinder:
         self._days = {column: days for column, (days, _) in zip(self._columns, headers, strict=True)}
         self._words = {column: words for column, (_, words) in zip(self._columns, headers, strict=True)}
         self._labels = {column: _END.sub("", _START.sub("", words)).strip() for column, words in self._words.items()}
-        weeks = [column for column in self._columns if _holds_weeks(column) and not self._days[column]]
-        times = [column for column in self._columns if not self._days[column] and column not in weeks]
-        breaks = {column for column in times if _BREAK.fullmatch(column.words)}
-        layouts = [WeekLayout({"": [(column,)]}) for column in weeks]
-        layouts += self._find_layouts([column for column in times if column not in breaks])
+        self._breaks = {column for column in self._columns if _BREAK.fullmatch(self._labels[column])}
+        layouts = self._find_layouts([column for column in self._columns if column not in self._breaks])
         self.listed = list(filter(self._is_listed, layouts))
+        self.all_layouts = self._find_layouts(self._columns) if self._breaks else list(layouts)  # also of breaks
+        # A Lunch is a shift if it is alone, or beside a Dinner.
+        lunch_is_shift = all(any("dinner" in column.words for column in layout.columns) for layout in layouts)
+        for layout in self.all_layouts:
+            labels = {self._labels[column] for column in layout.columns if column in self._breaks}
+            if (lunch_is_shift and labels == {"lunch"}) or (len(labels) == 1 and layout.is_divided_by(self._breaks)):
+                layouts.append(layout)
         self.layouts = sorted(layouts, key=lambda layout: (layout not in self.listed, -len(layout.columns)))
-        # A Lunch may be a shift, as beside Dinner, or end the morning, as before Resume. That reading is offered last.
-        self.layouts += [
-            layout
-            for layout in (self._find_layouts(times) if breaks else ())
-            if breaks.intersection(layout.columns)
-            if not layouts or any(layout.extends(other, breaks) for other in layouts)
-        ]
 
-    def choose(self, chosen: list[Column]) -> WeekLayout:
-        """Return the layout of the columns that options name. Unless they are a whole shift, they bring the rest."""
+    def choose(self, chosen: list[Column]) -> WeekLayout | None:
+        """Return the layout of the columns that options name, or None if they fit layouts with different days."""
         labels = {self._labels[column] for column in chosen if self._days.get(column)}
         alike = [column for column in self._columns if self._days[column] and self._labels[column] in labels]
         exact = self._build(sorted({*chosen, *alike}, key=lambda column: column.index))
@@ -67,6 +67,9 @@ class WeekFinder:
         larger = [layout for layout in larger if not layout.shift or not all(map(self._days.get, chosen))]
         if exact.day_columns and exact.has_any_hours:
             return exact
+        is_whole = any(set(chosen) == set(layout.columns) for layout in larger)
+        if not is_whole and len({frozenset(layout.times_by_days) for layout in larger}) > 1:
+            return None
         return min(larger, key=lambda layout: (layout not in self.listed, len(layout.columns)), default=exact)
 
     def find_lost_day(self, layout: WeekLayout) -> Column | None:
@@ -83,16 +86,30 @@ class WeekFinder:
         return None
 
     def find_breaks(self, layout: WeekLayout) -> list[Column]:
-        others = [column for column in self._columns if column not in layout.columns and not self._days[column]]
-        named = [each for each in others if _BREAK.fullmatch(each.words) and any(map(values.has_range, each.values))]
-        return [column for column in others if column in named or is_usual(layout.find_splits(column))]
+        """Return the columns beside a layout that seem to have breaks: as ranges, or as single times."""
+        others = [column for column in self._columns if column not in layout.columns]
+        named = [each for each in self._breaks if any(values.has_range(c) or values.is_time(c) for c in each.values)]
+        return [c for c in others if c in named or (not self._days[c] and is_usual(layout.find_splits(c)))]
 
-    def _find_layouts(self, times: list[Column]) -> list[WeekLayout]:
-        return [*self._find_grids(times), *self._find_shifts(times)]
+    def get_break_days(self, column: Column, layout: WeekLayout | None) -> str:
+        """Return the days in the header of a break, or else all days. Raise FileFormatError if they are in doubt."""
+        [(days, words)] = values.split_headers([column.header.text])
+        abbreviated = {self._days[each] for each in self._days if each.words in words.split()} - {""}  # Di in Di Pause
+        indexes = [c.index for c in layout.day_columns or filter(self._days.get, layout.columns)] if layout else []
+        is_between_days = indexes and min(indexes) < column.index < max(indexes)
+        is_for_some_days = is_between_days or any(map(values.find_weekdays, words.split()))  # as Pause Mo-Do
+        if (_DAYS_OFF.search(words) or len(abbreviated) > 1) if days or abbreviated else is_for_some_days:
+            raise FileFormatError(_BREAK_DAYS.format(column.header.text))
+        return days or min(abbreviated, default=EVERY_DAY)
 
-    def _find_grids(self, times: list[Column]) -> list[WeekLayout]:
+    def _find_layouts(self, columns: list[Column]) -> list[WeekLayout]:
+        days = [column for column in columns if self._days[column]]
+        weeks = [column for column in columns if column not in days and _holds_weeks(column)]
+        times = [column for column in columns if column not in days + weeks]
+        return [WeekLayout({"": [(c,)]}) for c in weeks] + self._find_grids(days, times) + self._find_shifts(times)
+
+    def _find_grids(self, days: list[Column], times: list[Column]) -> list[WeekLayout]:
         """Return the layouts with weekdays in their headers. Only a listed one may lack a day that another has."""
-        days = [column for column in self._columns if self._days[column]]
         grids = [self._build(group) for group in self._group(days, [])]
         if ticked := [self._build(group) for group in self._group(times, days)] if self._find_ticks(days) else []:
             cells = [cell for column in days for cell in column.values]

@@ -10,6 +10,7 @@ from user_service.contrib.bulk.hours import parse_hours, subtract_break
 from user_service.contrib.bulk.readers.tables import hour_values as values
 from user_service.contrib.bulk.readers.tables.columns import Column
 from user_service.contrib.bulk.readers.values import can_parse
+from user_service.timeparse import NightError
 
 # The columns with the times of a day: one with ranges, or a start and an end.
 Times = tuple[Column, ...]
@@ -49,7 +50,8 @@ class WeekLayout:
     def has_hours(self, cells: list[str]) -> bool:
         """Equal numbers below a start and an end are counts."""
         all_times = chain(self.shift, *self.times_by_days.values())
-        return any(values.has_range("-".join(dict.fromkeys(cells[c.index] for c in times))) for times in all_times)
+        shifts = (list(dict.fromkeys(cells[column.index] for column in times)) for times in all_times)
+        return any(values.has_range("-".join(s)) or (len(s) > 1 and values.DECIMAL.fullmatch(s[0])) for s in shifts)
 
     def may_be_shift(self, cells: list[str]) -> bool:
         return self.has_hours(cells) or any(values.find_weekdays(cells[days.index]) for days in self.day_columns)
@@ -66,29 +68,26 @@ class WeekLayout:
 
         return [can_parse(is_split, cells) for cells in column.sample if is_range(cells[column.index])]
 
-    def extends(self, other: WeekLayout, breaks: set[Column]) -> bool:
-        """Return whether this layout adds hours to the other with `breaks`. A few bad rows do not matter."""
-        added = [column for column in self.columns if column in breaks]
-        if not set(other.columns) <= set(self.columns) or any(any(other.find_splits(column)) for column in added):
-            return False
-        # A single time may start or end a shift that another follows. Else it is the length or the start of a break.
-        days = (self.shift, *self.times_by_days.values())
-        earlier = {*chain(*(times for all_times in days for times in all_times[:-1] if not breaks.issuperset(times)))}
-        if not all(column in earlier or any(map(values.has_range, column.values)) for column in added):
-            return False
-        rows = [row for row in filter(other.is_valid, self.columns[0].sample) if _has_times(added, row)]
-        return not rows or any(map(self.is_valid, rows))
+    def is_divided_by(self, breaks: set[Column]) -> bool:
+        """Return whether `breaks` only end a first shift, and perhaps start a second: Start, Break, Resume, End."""
+        days = [day for day in (self.shift, *self.times_by_days.values()) if breaks.intersection(chain(*day))]
+        return all(
+            len(day) == 2 and day[0][-1] in breaks and breaks.isdisjoint([day[0][0], day[1][-1]]) for day in days
+        ) and any(self.has_hours(row) and self.is_valid(row) for row in self.columns[0].sample)
 
     def find_unclear_cells(self, cells: list[str]) -> list[str]:
-        """Return the cells of an invalid row that cannot be read on their own."""
+        """Return the cells of an invalid row that cannot be read on their own, and that another text could repair."""
         texts = [cells[column.index] for column in self.columns if column not in self.day_columns]
-        return [] if self.is_valid(cells) else [text for text in texts if text and not self._is_clear(text)]
+        return [] if self.is_valid(cells) else [text for text in texts if text and self._needs_replacement(text)]
 
-    def _is_clear(self, cell: str) -> bool:
+    def _needs_replacement(self, cell: str) -> bool:
         week = cell if self.is_one_cell else f"Mon {_RANGE_SEPARATOR.sub(', ', cell)}"
         is_quarter = values.is_time(cell) and not _ODD_MINUTES.search(cell)
         is_mark = bool(self.shift) and cell.lower() in self.ticks | values.NO_TICKS
-        return is_mark or is_quarter or values.is_day_off(cell) or can_parse(parse_hours, week)
+        try:
+            return not (is_mark or is_quarter or values.is_day_off(cell) or parse_hours(week))
+        except ValueError as exc:  # only a whole week can name the day on which a night ends
+            return self.is_one_cell or not isinstance(exc, NightError)
 
     def needs_24_hour_clock(self, cells: list[str]) -> bool:
         """Return whether a row is valid only if a time such as 6:00 means 06:00."""
@@ -127,10 +126,6 @@ def _parse_days(cell: str, times: str) -> str:
     if "," in (days := values.parse_weekdays(cell)) and not times:
         raise ValueError(f"{cell!r} has no times. Write its times or 'off' beside it.")
     return days
-
-
-def _has_times(columns: list[Column], cells: list[str]) -> bool:
-    return any(values.has_range(cell := cells[column.index]) or values.is_time(cell) for column in columns)
 
 
 def _join_times(all_times: Iterable[Times], cells: list[str]) -> str:

@@ -51,14 +51,14 @@ def read_workbook(file: io.BufferedReader, choices: ColumnChoices) -> ImportFile
     notices = [f"Sheet used: {scan.name}."]
     if hidden := [str(number) for number in sorted(scan.hidden_rows)]:
         notices.append(f"Hidden or filtered rows are imported too ({len(hidden)} in all): {', '.join(hidden[:20])}.")
-    rows = _iter_rows(sheet, scan, choices.is_24_hour)
+    rows = _iter_rows(sheet, scan, choices)
     return ImportFile(read_tables(rows, replace(choices, sheet=scan.name)), notices=notices)
 
 
 def _select_sheet(workbook: Any, scans: list[SheetScan], choices: ColumnChoices) -> SheetScan:
     def read_head(scan: SheetScan) -> Iterator[CSVRow]:  # only one sheet is in memory at a time
         sheet = workbook.get_sheet_by_name(scan.name, load_merged_cells=True)
-        return islice(_iter_rows(sheet, scan, choices.is_24_hour), HEAD_ROWS)
+        return islice(_iter_rows(sheet, scan, choices), HEAD_ROWS)
 
     ratings = {scan: len(scans) == 1 or rate_as_list(list(read_head(scan))) for scan in scans}
     best = {scan.name: scan for scan, rating in ratings.items() if rating and rating == max(ratings.values())}
@@ -76,21 +76,22 @@ def _format_options(names: list[str]) -> str:
     return ", ".join(f"--sheet {shlex.quote(name)}" for name in names if name.isprintable())
 
 
-def _iter_rows(sheet: Any, scan: SheetScan, is_24_hour: bool) -> Iterator[CSVRow]:
+def _iter_rows(sheet: Any, scan: SheetScan, choices: ColumnChoices) -> Iterator[CSVRow]:
     """Yield the non-empty rows. A merged value fills its rows. Days and hours also fill its columns, unlike a name."""
     waiting = sorted(sheet.merged_cell_ranges, reverse=True)
     merged: list[tuple[int, int, str]] = []  # the last row, the column and the text of cells that are filled
     with_header: set[int] = set()  # the columns that have a text in a row without an email
     follows_empty_row = False
     for index, values in enumerate(sheet.iter_rows(preserve_errors=True)):
-        cells = [v if type(v) is str else _format_cell(getattr(v, "value", v), is_24_hour) for v in values]
+        cells = [v if type(v) is str else _format_cell(getattr(v, "value", v), choices.is_24_hour) for v in values]
         cells[:0] = [""] * sheet.start[1]
         for column in scan.without_result.get(index + 1, ()):
             cells[column - 1 : column] = [NO_RESULT] * (column <= len(cells))
         while waiting and waiting[-1][0][0] <= index:
             (_, left), (bottom, right) = waiting.pop()
             text = "".join(cells[left : left + 1]).strip()
-            is_hours = has_range(text) or is_time(text) or is_day_off(text) or text.lower() in TICKS
+            meaning = choices.replacements.get(text, text)
+            is_hours = has_range(meaning) or is_time(meaning) or is_day_off(meaning) or meaning.lower() in TICKS
             is_day = left > 0 and find_weekdays(text) and "@" not in "".join(cells)
             columns = range(left, min(right + 1, len(cells)))
             merged += [(bottom, c, text) for c in columns if c == left or is_day or (is_hours and c in with_header)]

@@ -1,8 +1,11 @@
 """Tables with a column for a break, such as lunch."""
 
+import re
+
 import pytest
 
-from tests.support.users.imports import get_offered_options, get_week, import_lines, import_table
+from tests.support.system.commands import call
+from tests.support.users.imports import ALWAYS_WORKS, get_offered_options, get_week, import_lines, import_table
 
 LUNCH = ["--break-column", "Lunch"]
 MONDAY = "mon 09:00-12:00; mon 13:00-17:00"
@@ -45,7 +48,9 @@ def test_an_ambiguous_break_is_named_in_the_same_message(client):
         ("9-17,30 min", "Write a range"),
         ("9-17,12:00-12:20", "quarter of an hour"),
         ("9-17,22:00-02:00", "is at night"),
-        ("9:00 AM-5:00 PM,01:00-02:00", "is at night"),
+        ("9:00 AM-5:00 PM,01:00-02:00", "Write 13:00-14:00"),
+        ("4:00 PM-11:00 PM,8:00-8:30", "Write 20:00-20:30"),
+        ("18-23,10:00-10:15", "Write 22:00-22:15"),
         ("9-17,12-13; Mon 15-16", "must be one range"),
         ("22:00-06:00,12-13", "A night shift cannot have a break"),
     ],
@@ -53,7 +58,10 @@ def test_an_ambiguous_break_is_named_in_the_same_message(client):
 def test_a_break_that_cannot_be_placed_is_a_bad_row(client, row, cause):
     options = ["--availability-column", "Mon", *LUNCH]
 
-    assert cause in import_table(f"Mon,Lunch / {row}", options=options, code=1)
+    message = import_table(f"Mon,Lunch / {row}", options=options, code=1)
+
+    assert cause in message
+    assert ALWAYS_WORKS in message
     assert get_week(client) is None
 
 
@@ -61,7 +69,9 @@ def test_a_break_that_cannot_be_placed_is_a_bad_row(client, row, cause):
     ("row", "week"),
     [
         ("02:00-10:00,05:00-05:30", "mon 02:00-05:00; mon 05:30-10:00"),
-        ("18-23,10:00-10:15", "mon 18:00-23:00"),
+        ("18-22,10:00-10:15", "mon 18:00-22:00"),
+        ("14-23,12-13", "mon 14:00-23:00"),
+        ("7-22,8:00-8:30", "mon 07:00-08:00; mon 08:30-22:00"),
         ("off,01:00-02:00", ""),
         ("9-17,closed;", "mon 09:00-17:00"),
     ],
@@ -91,6 +101,8 @@ def test_each_column_of_breaks_is_subtracted(client):
         ("Day,Lunch,Lunch end,Dinner,Dinner end / Mon,11:00,14:00,17:00,22:00", "mon 11:00-14:00; mon 17:00-22:00"),
         ("Day,Start,Break,Resume,End / Mon,9:00,12:00,13:00,17:00", MONDAY),
         ("Day,Arrival,Break,Resume,Departure / Mon,9:00,12:00,13:00,17:00", MONDAY),
+        ("Day,Clock in,Lunch out,Lunch in,Clock out / Mon,9:00,12:00,13:00,17:00", MONDAY),
+        ("Mon lunch,Mon dinner,Tue lunch,Tue dinner / 11-14,17-22,,", "mon 11:00-14:00; mon 17:00-22:00"),
     ],
 )
 def test_a_column_that_is_only_named_like_a_break_is_offered_as_hours(client, table, week):
@@ -122,6 +134,7 @@ def test_the_length_or_the_start_of_a_break_is_left_out_of_the_first_offer(clien
     "table",
     [
         "Day,Start,End,Lunch / Mon,9:00,17:00,12-13 / Tue,14:00,18:00,12-13",
+        "Day,Start,End,Lunch / Mon,14:00,18:00,12-13",
         "Day,Start,End,Lunch / Mon,9:00,17:00,12:00 / Tue,14:00,18:00,",
         "Day,Start,End,Lunch,Total / Mon,09:00,17:00,01:00,07:00",
         "Day,Start,End,Total,Lunch / Mon,14:00,22:00,7:00,1:00",
@@ -205,3 +218,77 @@ def test_a_column_of_only_ambiguous_breaks_is_offered(client):
     )
 
     assert get_week(client) == MONDAY
+
+
+@pytest.mark.parametrize(
+    "table",
+    [
+        "Days,Start,End,Lunch start,Lunch end / Mon,9:00,17:00,12:00,13:00",
+        "Days,Start,End,Lunch start,Lunch end / Mon,9:00,17:00,12:00,13:00 / Tue,9:00,12:00,12:00,13:00",
+        "Days,Start,Lunch start,Lunch end,End / Mon,9:00,1:00,1:30,17:00",
+        "Days,Begin,Finish,Lunch start,Lunch end / Mon,9:00,17:00,12:00,13:00 / Tue,14:00,18:00,12:00,13:00",
+        "Mon start,Mon end,Mon lunch start,Mon lunch end / 9:00,17:00,12:00,13:00",
+        "Start,End,Lunch start,Lunch end,Mon,Tue / 9:00,17:00,12:00,13:00,x,",
+        "Availability,Lunch start,Lunch end / Mon 9-17,12:00,13:00",
+    ],
+)
+def test_start_and_end_of_a_break_are_named_as_not_subtracted_and_never_offered(client, table):
+    stdin = "Name,Email,{}\n".format(table.replace(" / ", "\nIda,ida@example.org,"))
+    first = call("import_users", "-", "--dry-run", stdin=stdin).err
+    second = call("import_users", "-", *get_offered_options(first), stdin=stdin).err
+
+    assert not [line for line in first.lower().splitlines() if "--availability-column" in line and "lunch" in line]
+    assert get_week(client).startswith("mon 09:00-17:00")
+    for message in (first, second):
+        assert re.search("not subtracted.*[Ll]unch start, .*[Ll]unch end", message)
+        assert ALWAYS_WORKS in message
+
+
+@pytest.mark.parametrize(
+    "table",
+    [
+        "Mon,Mon lunch,Tue,Tue lunch / 9-17,12-13,9-17,13-14",
+        "Montag,Pause Montag,Dienstag,Pause Dienstag / 9-17,12-13,9-17,13-14",
+        "Mo,Di,Mi,Do,Fr,Mo Pause,Di Pause / 9-17,9-17,,,,12-13,13-14",
+        "Days,Start,End,Lunch (Mon),Lunch (Tue-Fri) / Mon-Tue,9:00,17:00,12-13,13-14",
+        "Start,End,Mon,Tue,Mon lunch,Tue lunch / 9:00,17:00,x,x,12-13,13-14",
+    ],
+)
+def test_break_applies_to_the_days_in_its_header(client, table):
+    breaks = [f"--break-column={header}" for header in table.split(" / ")[0].split(",") if " " in header]
+
+    import_table(table, options=["--availability-column=3", *breaks])
+
+    assert get_week(client) == f"{MONDAY}; tue 09:00-13:00; tue 14:00-17:00"
+
+
+def test_breaks_of_single_days_are_offered_as_breaks():
+    message = import_table("Mon,Mon lunch,Tue,Tue lunch / 9-17,12-13,9-12,13-14", code=1)
+
+    assert re.findall(r"^  (--\S+ .*?) +for ", message, re.MULTILINE) == [
+        "--availability-column Mon",
+        "--break-column 'Mon lunch'",
+        "--break-column 'Tue lunch'",
+    ]
+
+
+def test_night_on_another_day_does_not_prevent_a_break(client):
+    import_table("Mon,Mon lunch,Fri / 9-17,12-13,22-6", options=["--break-column", "Mon lunch"])
+
+    assert get_week(client) == f"{MONDAY}; fri 22:00-24:00; sat 00:00-06:00"
+
+
+@pytest.mark.parametrize(
+    ("table", "columns"),
+    [
+        ("Mon,Lunch,Tue,Lunch / 9-17,12-13,9-17,13-14", "46"),
+        ("Days,Start,End,Pause Mo-Do / Mon-Fri,9,17,12-13", "6"),
+        ("Mon,Fri,Lunch except Fri / 9-17,9-17,12-13", "5"),
+        ("Day 1,Hours 1,Break 1,Day 2,Hours 2,Break 2 / Mon,9-17,12-13,Tue,9-17,13-14", "58"),
+    ],
+)
+def test_break_whose_days_are_in_doubt_stops_the_import(client, table, columns):
+    options = ["--availability-column=3", *(f"--break-column={number}" for number in columns)]
+
+    assert "may be for only some days" in import_table(table, options=options, code=1)
+    assert get_week(client) is None

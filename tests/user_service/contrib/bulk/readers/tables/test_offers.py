@@ -6,7 +6,15 @@ import shlex
 import pytest
 
 from tests.support.system.commands import call
-from tests.support.users.imports import IDA, build_workbook, get_offered_options, get_week, import_lines, import_table
+from tests.support.users.imports import (
+    ALWAYS_WORKS,
+    IDA,
+    build_workbook,
+    get_offered_options,
+    get_week,
+    import_lines,
+    import_table,
+)
 
 MEANINGS = {"8-12 / 2-6": "8-12, 14-18", "1-6": "13-18", "frei": "off", "Frei": "off", "PST": "America/Los_Angeles"}
 
@@ -129,6 +137,7 @@ def test_grid_with_times_in_its_headers_gets_the_layout_and_no_option(client, nu
     err = import_table(table, options=options, code=1 if numbers else 0)
 
     assert "times in the cells" in err
+    assert ALWAYS_WORKS in err
     assert "--" not in err
     assert not get_week(client)
 
@@ -140,6 +149,7 @@ def test_table_with_a_column_for_each_person_gets_the_layout_and_no_option(optio
     err = import_lines(*lines, options=options, code=1)
 
     assert "a row for each person" in err
+    assert ALWAYS_WORKS in err
     assert "--" not in err
 
 
@@ -154,3 +164,10 @@ def test_cell_with_a_whole_week_is_offered_an_example_with_days(client):
     message = import_table("Availability / Mon 2-6", code=1)
 
     assert "(WEEK: 'Mon-Fri 8-12; Sat 9-11'):\n  --replace 'Mon 2-6' WEEK" in message
+
+
+def test_replacement_that_cannot_be_read_is_not_offered_for_another():
+    message = import_table("Mon,Tue / 9-12,Late", options=["--replace", "Late", "2-6"], code=1)
+
+    assert "'Tue 2-6' could be before or after noon" in message
+    assert "--replace" not in message

@@ -81,3 +81,43 @@ def test_workbook_with_a_merged_tick_and_time_cells_needs_one_message(client, tm
 
     assert "--24-hour" in message
     assert get_week(client) == "mon 01:00-05:00; tue 01:00-05:00"
+
+
+@pytest.mark.parametrize("options", [["--availability-column", "Start"], ["--availability-column=4", "--timezone=UTC"]])
+def test_option_that_fits_layouts_with_different_days_stops_and_names_each(client, options):
+    table = "Start,End,Mon,Tue,WFH day / 9:00,17:00,x,x,Friday"
+
+    message = import_table(table, options=options, code=1)
+    assert get_week(client) is None
+
+    weeks = []
+    for line in message.splitlines():
+        if " for " in line and (offered := get_offered_options(line)):
+            import_table(table, options=offered)
+            weeks.append(get_week(client))
+    assert weeks == ["mon 09:00-17:00; tue 09:00-17:00", "fri 09:00-17:00"]
+
+
+@pytest.mark.parametrize(
+    ("table", "options"),
+    [
+        ("Hours,Mon,Tue,Wed / 9-17,Office,Off,Office", "--availability-column Hours --replace Office x"),
+        ("Start,End,Mon,Tue,Wed / 9,17,A,B,A", "--availability-column Start --replace A x --replace B no"),
+        ("Mon,Tue,Wed / Early,,Early", "--replace Early 9-17"),
+        ("Day,From,To / Lunedì,9,17 / Mercoledì,9,17", "--replace Lunedì Mon --replace Mercoledì Wed"),
+    ],
+)
+def test_cells_are_replaced_before_the_layout_is_chosen(client, table, options):
+    import_table(table, options=options.split())
+
+    assert get_week(client) == MON_AND_WED
+
+
+def test_merged_cell_is_replaced_before_it_fills_its_days(client, tmp_path):
+    rows = [["Name", "Email", "Hours", "Mon", "Tue"], ["Ida Holm", IDA, "9-17", "Office"]]
+    file = tmp_path / "roster.xlsx"
+    file.write_bytes(build_workbook({"Roster": rows}, merged=["D2:E2"]))
+
+    call("import_users", str(file), "--availability-column", "Hours", "--replace", "Office", "x")
+
+    assert get_week(client) == "mon 09:00-17:00; tue 09:00-17:00"

@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.support.users.imports import get_offered_options, get_week, import_lines, import_table
+from tests.support.users.imports import ALWAYS_WORKS, get_offered_options, get_week, import_lines, import_table
 
 STORED = "sun 09:00-12:00"
 MORNING = "mon 09:00-12:00"
@@ -29,13 +29,14 @@ def test_free_time_needs_no_option_beside_other_columns(client, header):
         ("Day,From,To,Availability status / Mon,9:00,12:00,Unavailable", "status: 'Unavailable'", MORNING),
         ("Type,Schedule / Work,Mon 9-12 / Class,Tue 9-12", "Type: 'Work', 'Class'", TWO_MORNINGS),
         ("Mon start,Mon end,Mon hours / 9:00,12:00,3", "Mon hours: '3'", MORNING),
-        ("Mon,Tue,Mon lunch / 9-12,9-12,10-11", "Mon lunch: '10-11'", TWO_MORNINGS),
+        ("Mon,Tue,Mon lunch / 9-12,9-12,12-13", "Mon lunch: '12-13'", TWO_MORNINGS),
         ("Mon,Tue,Lunch / 9-12,9-12,12-13", "Lunch: '12-13'", TWO_MORNINGS),
         ("Day,In,Out,In,Out / Mon,9:00,12:00,14:00,17:00", "In: '14:00'", SPLIT_DAY),
         ("Date,Day,From,To / 2030-01-07,Mon,9,12", "Date: '2030-01-07'", MORNING),
         ("Timestamp,Days,From,To / 1,Mon-Fri,9,17 / 2,Mon-Tue,9,12", "Timestamp: '1', '2'", TWO_MORNINGS),
         ("Timestamp,Day,From,To / 1,Mon,9,12 / 2,Tue,9,12", "Timestamp: '1', '2'", TWO_MORNINGS),
         ("Notes,Availability / Class on Tue 9-12,Mon 9-12", "Notes: 'Class on Tue 9-12'", MORNING),
+        ("Tue lunch,Availability / 12-13,Mon 9-12", "Tue lunch: '12-13'", MORNING),
         ("Week,Availability / A,Mon 9-12 / B,Tue 9-12", "Week: 'A', 'B'", TWO_MORNINGS),
     ],
 )
@@ -102,6 +103,7 @@ def test_second_row_of_a_person_is_noticed_below_the_sample(client):
         ("Mo von,Mo bis,Di von,Di bis,Mi von,Mi bis,Do von,Do bis,Fr von,Fr bis / 9,12,9,12", TWO_MORNINGS),
         ("Tag,Von,Bis,Pause von,Pause bis / Montag,9,12,10,11 / Dienstag,9,12,10,11", TWO_MORNINGS),
         ("Working days,Working hours / Mon-Tue,9-12", TWO_MORNINGS),
+        ("Days,Arrival,Departure,Paid hours / Mon-Tue,9:00,12:00,2.5-3", TWO_MORNINGS),
         ("Days,Earliest,Latest / Monday;Tuesday,9:00:00 AM,12:00:00 PM", TWO_MORNINGS),
         ("Day,Start 1,End 1,Start 2,End 2 / Mon,9:00,12:00,14:00,17:00", SPLIT_DAY),
         ("Days,Early start,Early end,Late start,Late end / Mon,9:00,12:00,14:00,17:00", SPLIT_DAY),
@@ -128,6 +130,7 @@ def test_columns_that_make_no_week_cost_nobody(client, table):
     err = import_table(table)
 
     assert ("No hours were imported." in err, get_offered_options(err), get_week(client)) == (True, [], STORED)
+    assert ALWAYS_WORKS in err
 
 
 @pytest.mark.parametrize(
@@ -168,6 +171,19 @@ def test_no_option_drops_a_day(client, header, options):
     err = import_table(f"{header} / 9-12,14-17,9-12", options=options, code=1)
 
     assert ("would be lost" in err, get_offered_options(err), get_week(client)) == (True, [], STORED)
+    assert ALWAYS_WORKS in err
+
+
+@pytest.mark.parametrize(
+    ("table", "column"),
+    [("Days,Start,End,On call / Mon,9,12,Saturday", "Start"), ("Mon,Tue,Sat shift / 9-12,9-12,9-12", "Mon")],
+)
+def test_option_does_not_choose_between_days(client, table, column):
+    err = import_table(table, options=["--availability-column", column], code=1)
+    assert ("different days" in err, get_week(client)) == (True, STORED)
+
+    import_table(table, options=get_offered_options(err))
+    assert get_week(client) in (MORNING, TWO_MORNINGS)
 
 
 def test_chosen_hours_without_a_day_are_not_added_to_another_day(client):

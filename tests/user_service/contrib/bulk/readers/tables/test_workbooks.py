@@ -7,7 +7,7 @@ from datetime import date, timedelta
 import pytest
 
 from tests.support.system.commands import call
-from tests.support.users.imports import IDA, build_workbook, get_week
+from tests.support.users.imports import ALWAYS_WORKS, IDA, build_workbook, get_week
 
 HEADER = ["Name", "Email", "Day", "From", "To"]
 SHIFT = ["Ida Holm", IDA, "Mon", 9, 12]
@@ -72,6 +72,18 @@ def test_time_cell_is_read_like_its_text_unless_the_clock_is_given(import_bytes,
 
     import_bytes(workbook, "--24-hour")
     assert get_week(client) == "mon 01:00-05:00"
+
+
+@pytest.mark.parametrize("times", [(8.3, 12), (8.5, 16.5), (0.375, 0.5), (9, 12.3)])
+@pytest.mark.parametrize("options", [[], ["--availability-column", "From"]])
+def test_decimal_number_is_no_time(import_bytes, client, times, options):
+    """A spreadsheet stores a typed 8.30 as 8.3, and 8.5 could be 8:30 or 8:50."""
+    result = import_bytes(build_workbook({"Staff": [HEADER, [*SHIFT[:3], *times]]}), *options)
+
+    assert (result.code, get_week(client)) == (1, None)
+    assert "line 2: intervals: " in result.err
+    assert ALWAYS_WORKS in result.err
+    assert "HOURS" not in result.err
 
 
 def move_parts(workbook, names, targets):
