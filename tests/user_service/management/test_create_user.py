@@ -65,6 +65,31 @@ def test_invalid_input_changes_nothing(
     assert client.get("/users").json()["results"] == [ann]
 
 
+@pytest.mark.parametrize(
+    ("zones", "code"),
+    [
+        (["Europe/Berlin"], 1),
+        (["Asia/Tokyo", "Europe/Berlin", "Europe/Berlin", "UTC", "UTC"], 1),
+        (["Europe/Berlin", "UTC"], 0),
+        (["Etc/UTC"], 0),
+    ],
+)
+def test_hours_need_a_time_zone_if_most_users_are_not_in_utc(client: APIClient, zones: list[str], code: int) -> None:
+    for number, zone in enumerate(zones):
+        call("create_user", f"user{number}@example.org", "User", "--timezone", zone, "--availability", "Mon 9-12")
+
+    result = call("create_user", BOB, "Bob", "--availability", "Mon 9-12")
+
+    assert (result.code, "such as --timezone Europe/Berlin" in result.err) == (code, bool(code))
+    assert client.get(f"/users/{BOB}").json().get("timezone") == (None if code else "UTC")
+
+
+@pytest.mark.parametrize("options", [[], ["--timezone", "UTC", "--availability", "Mon 9-12"]])
+def test_user_in_utc_can_join_others_without_hours_or_on_request(ann: dict[str, Any], options: list[str]) -> None:
+    assert call("create_user", BOB, "Bob", *options).code == 0
+    assert users.get(BOB).timezone == "UTC"
+
+
 @pytest.mark.long
 def test_command_needs_no_optional_app_and_no_token(client: APIClient) -> None:
     arguments = ["create_user", BOB, "Bob", "--availability", "Mon-Fri 9-17", "--json"]

@@ -74,6 +74,12 @@ class People:
             else:
                 yield person.build_row(email)
 
+    def find_without_timezone(self) -> Iterator[str]:
+        """Yield the emails of the people with hours whose table has no column of time zones."""
+        for email, person in self._by_email.items():
+            if not (person.timezone or person.needs_timezone or email in self._bad_lines) and to_bitmask(person.hours):
+                yield email
+
     def collect(self, rows: Iterator[ImportRow]) -> Iterator[ImportRow]:
         """Take in the valid rows. Yield the others, and the errors and warnings of the valid ones.
 

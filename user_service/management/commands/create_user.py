@@ -4,7 +4,6 @@ from typing import Any
 
 from django.core.management.base import CommandError, CommandParser
 
-from common.domain.timezones import DEFAULT_TIMEZONE
 from common.management.base import ServiceCommand
 from user_service.access.models import ADMINISTRATOR
 from user_service.audit import identify_user
@@ -12,6 +11,7 @@ from user_service.exceptions import EmailTaken
 from user_service.management.options import add_availability_argument, parse_text_option
 from user_service.serializers.forms import AVAILABILITY_TEXT
 from user_service.serializers.users import UserCreateSerializer, UserSerializer
+from user_service.services.timezones import validate_default_timezone
 from user_service.services.users import create_user
 
 
@@ -27,14 +27,18 @@ class Command(ServiceCommand):
         super().add_arguments(parser)
         parser.add_argument("email", metavar="EMAIL")
         parser.add_argument("name", metavar="NAME")
-        parser.add_argument("--timezone", default=DEFAULT_TIMEZONE, help="An IANA time zone. Default: %(default)s.")
+        parser.add_argument(
+            "--timezone", help="An IANA time zone. Default: UTC, but for hours only if most users have it."
+        )
         add_availability_argument(parser)
 
     def handle(self, *args: Any, **options: Any) -> None:
-        data = {name: options[name] for name in ("email", "name", "timezone")}
+        data = {name: options[name] for name in ("email", "name", "timezone") if options[name] is not None}
         data["availability"] = parse_text_option("availability", AVAILABILITY_TEXT, *options["availability"])
         fields = UserCreateSerializer.parse(data)
         availability = fields.pop("availability", {})
+        if availability.get("free") and "timezone" not in data:
+            validate_default_timezone([fields["email"]])
         try:
             user = create_user(ADMINISTRATOR, week=availability.get("free"), **fields)
         except EmailTaken as exc:

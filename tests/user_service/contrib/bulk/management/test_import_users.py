@@ -14,13 +14,14 @@ import pytest
 from rest_framework.test import APIClient
 
 from tests.support.store.redis_data import stored_emails
-from tests.support.system.commands import Result, call, command, run, run_on_terminal
+from tests.support.system.commands import Result, call, command, get_audit_lines, run, run_on_terminal
 from tests.support.system.servers import HOST, ROOT, TIMEOUT_SECONDS, eventually, free_port
 
 BOB = {"email": "bob@example.org", "name": "Bob"}
 MORNING = {"intervals": [{"day": "monday", "start": "09:00", "end": "12:00"}]}
 DIGITS = "0" * 9 + "111" + "0" * 156
 HEX = f"{int(DIGITS, 2):042x}"
+INTERRUPTED = "Interrupted, and safe to repeat. At least: "
 
 Import = Callable[..., Result]
 
@@ -310,8 +311,25 @@ def test_unreachable_redis_is_an_error() -> None:
 
     result = run("user_service", "import_users", "-", stdin=join_lines(BOB), REDIS_URL=url)
 
-    assert (result.code, result.out) == (1, "created 0, updated 0, unchanged 0, bad 0\n")
-    assert result.err.startswith("CommandError: Redis cannot be reached.\n")
+    assert (result.code, result.out) == (1, f"{INTERRUPTED}created 0, updated 0, unchanged 0, bad 0\n")
+    assert "CommandError: Redis cannot be reached.\n" in result.err
+
+
+def test_import_that_redis_ends_within_a_batch_says_so_and_can_be_repeated(import_lines, client, ann, caplog):
+    """A full Redis accepts the change of Ann, which needs no memory, and then rejects Bob."""
+    lines = "Name,Email", "A,ann@example.org", "Bob,bob@example.org"
+    redis = django_redis.get_redis_connection()
+    redis.config_set("maxmemory", 1)
+    try:
+        result, as_json = import_lines(*lines), import_lines(*lines, options=("--json",))
+    finally:
+        redis.config_set("maxmemory", 0)
+
+    assert [user["name"] for user in client.get("/users").json()["results"]] == ["A"]
+    assert (result.code, result.out) == (1, f"{INTERRUPTED}created 0, updated 0, unchanged 0, bad 0\n")
+    assert json.loads(as_json.out)["interrupted"] is True
+    assert get_audit_lines(caplog)[-1] == "command import_users created 0, updated 0, interrupted"
+    assert import_lines(*lines).out == "created 1, updated 0, unchanged 1, bad 0\n"
 
 
 @contextmanager
@@ -403,7 +421,7 @@ def test_week_with_two_readings_is_a_bad_row(import_lines):
 def test_availability_without_times_is_a_warning_and_keeps_the_stored_week(import_lines, client, ann, cell):
     rows = ["Bob,bob@example.org,Tue 9-12", f"Cyd,cyd@example.org,{cell}", f"Ann,ann@example.org,{cell}"]
 
-    result = import_lines("Name,Email,Availability", *rows)
+    result = import_lines("Name,Email,Availability", *rows, options=("--timezone", "UTC"))
 
     assert (result.code, result.out) == (0, "created 2, updated 0, unchanged 1, bad 0\n")
     assert get_line_errors(result)[0].startswith("line 3: warning: The availability is not imported.")

@@ -20,6 +20,7 @@ from rest_framework.exceptions import APIException
 from rich.progress import Progress
 
 from common.domain.timezones import DEFAULT_TIMEZONE
+from common.exceptions import ServiceUnavailable
 from common.management.base import ServiceCommand, format_errors
 from user_service.contrib.bulk import models, services
 from user_service.contrib.bulk.exceptions import FileFormatError
@@ -33,6 +34,7 @@ from user_service.contrib.bulk.readers.tables.timezones import parse_timezone
 from user_service.contrib.bulk.readers.tables.workbook import is_workbook, read_workbook
 from user_service.contrib.calendars.exceptions import TooManyCalendars
 from user_service.services.sharing import bind_to_current_users, edit_all_sharing_lists
+from user_service.services.timezones import validate_default_timezone
 from user_service.store.users import UpsertOutcome
 
 STDIN = "-"
@@ -100,8 +102,9 @@ class Command(ServiceCommand):
         except UnicodeError:
             self._print_summary()
             raise CommandError(f"The file is not {options['encoding'] or 'Unicode'}. {ENCODING_REMEDY}") from None
-        except APIException, KeyboardInterrupt:
-            self._print_summary()  # of the rows that were imported until then
+        except (APIException, KeyboardInterrupt) as exc:
+            # If Redis fails, it may have stored a part of the last batch, which the counts lack.
+            self._print_summary(is_interrupted=isinstance(exc, ServiceUnavailable) and not self.dry_run)
             raise
         self._print_summary()
         if self.counts["bad"]:
@@ -115,6 +118,8 @@ class Command(ServiceCommand):
         now = timezone.now()
         state = models.DryRunState() if self.dry_run else None
         for batch in services.iter_batches(rows):
+            if import_file.is_exact and not self.timezone:  # JSON is streamed, so earlier batches stay
+                validate_default_timezone(row.email for row in batch if row.has_hours_without_timezone)
             with _defer_interrupts():
                 bad = services.import_batch(batch, self.result, now=now, timezone=self.timezone, dry_run_state=state)
             for row in bad:
@@ -134,6 +139,7 @@ class Command(ServiceCommand):
                 self._show_columns(row.columns, row.line)
                 used_columns = row.columns.used
                 self.table_starts.append(row.line)
+        validate_default_timezone(() if self.timezone else people.find_without_timezone())
         shown: Counter[int] = Counter()
         for batch in services.iter_batches(self._filter_valid_rows(progress.track(people, description="Users"))):
             unzoned = [row.email for row in batch if row.needs_timezone and row.has_hours_without_timezone]
@@ -183,9 +189,10 @@ class Command(ServiceCommand):
         else:
             self.warn(f"line {line}: {'; '.join(format_errors(errors))}")
 
-    def _print_summary(self) -> None:
-        if not self.dry_run and (self.counts["created"] or self.counts["updated"]):
-            self.log_change(f"created {self.counts['created']}, updated {self.counts['updated']}")
+    def _print_summary(self, *, is_interrupted: bool = False) -> None:
+        if not self.dry_run and (self.counts["created"] or self.counts["updated"] or is_interrupted):
+            outcome = f"created {self.counts['created']}, updated {self.counts['updated']}"
+            self.log_change(f"{outcome}, interrupted" if is_interrupted else outcome)
         if self.counts["bad"] or self.first_columns.advice != TIMEZONE:  # otherwise, no second run is needed
             for line in self.first_columns.advice.splitlines():
                 self.warn(line)
@@ -193,12 +200,13 @@ class Command(ServiceCommand):
             who = KNOWN_IN_UTC if self.timezone else NEW_IN_UTC
             self.warn(f"{who}: {count}. To change that, import them with a column Time zone.")
         if self.as_json:
-            self.write_json(self._build_json_summary())
+            self.write_json(self._build_json_summary(is_interrupted))
             return
         if self.skipped_contacts:
             self.warn(f"Contacts left out because they have no email: {self.skipped_contacts}.")
         counts = ", ".join(f"{outcome} {self.counts[outcome]}" for outcome in OUTCOMES)
-        self.write(f"Would be {counts}" if self.dry_run else counts)
+        prefix = "Interrupted, and safe to repeat. At least: " if is_interrupted else ""
+        self.write(f"Would be {counts}" if self.dry_run else f"{prefix}{counts}")
         self._print_changes()
 
     def _print_changes(self) -> None:
@@ -213,8 +221,9 @@ class Command(ServiceCommand):
             removed = "Overrides that would be removed" if self.dry_run else "Overrides removed"
             self.warn(f"{removed}: {count}. A user's `overrides` in a file replace all stored ones.")
 
-    def _build_json_summary(self) -> dict[str, Any]:
+    def _build_json_summary(self, is_interrupted: bool) -> dict[str, Any]:
         details = {
+            "interrupted": is_interrupted,
             "left_out": self.first_columns.ignored,
             "without_email": self.skipped_contacts,
             "changes": self.result.changed_fields,

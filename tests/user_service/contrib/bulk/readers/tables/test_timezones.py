@@ -5,6 +5,7 @@ import json
 import pytest
 
 from tests.support.users.imports import IDA, get_offered_options, get_week, import_lines
+from user_service.contrib.bulk.services import BATCH_SIZE
 
 UTC_NOTICE = "New users with hours who are in UTC, because the file gives no time zone: 1."
 
@@ -124,7 +125,7 @@ def test_user_in_utc_who_never_had_hours_counts_as_new(client):
 
 def test_option_that_comes_too_late_says_who_keeps_utc(client, ann):
     lines = "Name,Email,Hours", "IDA,Mon 9-12", "Ann,ann@example.org,Mon 9-12"
-    import_lines(*lines)
+    import_lines(*lines, options=["--timezone", "UTC"])
 
     err = import_lines(*lines, options=["--timezone", "Asia/Tokyo"])
 
@@ -209,3 +210,36 @@ def test_preview_shows_the_time_zone_that_each_user_will_have(client, ann):
 
     assert "<ida@example.org>, Europe/London, Mon" in err
     assert "<ann@example.org>, Europe/Berlin, Mon" in err
+
+
+@pytest.mark.parametrize("options", [[], ["--dry-run"]])
+@pytest.mark.parametrize(
+    "lines",
+    [
+        ("Name,Email,Availability", "Anna,ann@example.org,Tue 9-12", "IDA,Mon 9-12"),
+        ('{"email": "ann@example.org", "name": "Anna"}', json.dumps({"email": IDA, "name": "Ida", "week": "f" * 42})),
+    ],
+)
+def test_new_user_with_hours_needs_a_time_zone_if_most_users_are_not_in_utc(client, ann, lines, options):
+    err = import_lines(*lines, options=options, code=1)
+
+    assert "such as --timezone Europe/Berlin" in err
+    assert client.get("/users").json()["results"] == [ann]
+
+    import_lines(*lines, options=["--timezone", "UTC"])
+    assert get_timezone(client) == "UTC"
+
+
+def test_missing_time_zone_in_the_last_row_stops_the_import_before_any_change(client, ann):
+    others = [f"Bo Berg,bo{number}@example.org," for number in range(BATCH_SIZE + 1)]
+
+    import_lines("Name,Email,Availability", *others, "IDA,Mon 9-12", code=1)
+
+    assert client.get("/users").json()["results"] == [ann]
+
+
+def test_users_who_got_utc_without_hours_do_not_outvote_the_others(client, ann):
+    import_lines("Name,Email", "IDA", "Bo Berg,bo@example.org")
+
+    assert "--timezone Europe/Berlin" in import_lines("Name,Email,Availability", "IDA,Mon 9-12", code=1)
+    assert get_week(client) == ""

@@ -1,0 +1,42 @@
+"""Decide whether a command may give the hours of a new user the default time zone."""
+
+from collections import Counter
+from collections.abc import Iterable
+from itertools import batched, chain
+
+from rest_framework.exceptions import ValidationError
+
+from common.domain.timezones import DEFAULT_TIMEZONE, has_same_current_rule
+from user_service.models import User, decode_user
+from user_service.store import users
+
+_SAMPLE_SIZE = 200
+_BATCH_SIZE = 1000  # users per round trip to Redis
+
+
+def counts_as_new(user: User) -> bool:
+    """Return whether a user never had hours, and so may be in UTC only for lack of a time zone."""
+    return user.timezone == DEFAULT_TIMEZONE and not user.has_week and not user.overrides
+
+
+def validate_default_timezone(emails: Iterable[str]) -> None:
+    """Raise ValidationError if one of these users is new, and most others are not in UTC.
+
+    `emails` are those of the users who are about to get hours without a time zone.
+    """
+    batches = batched(emails, _BATCH_SIZE, strict=False)
+    first_batch = next(batches, None)
+    if not first_batch or not (usual := _find_usual_timezone()):
+        return
+    for batch in chain([first_batch], batches):
+        for email, record in zip(batch, users.get_records(batch), strict=True):
+            if record is None or counts_as_new(decode_user(email, record)):
+                problem = f"The new user {email} has hours but no time zone, and most users are not in UTC."
+                raise ValidationError({"timezone": [f"{problem} Pass one, such as --timezone {usual}."]})
+
+
+def _find_usual_timezone() -> str | None:
+    """Return the most frequent other time zone if most of the first users are not in UTC, and otherwise None."""
+    counts = Counter(user.timezone for user in users.get_page("", _SAMPLE_SIZE) if not counts_as_new(user))
+    others = Counter({name: n for name, n in counts.items() if not has_same_current_rule(name, DEFAULT_TIMEZONE)})
+    return others.most_common(1)[0][0] if others.total() > counts.total() / 2 else None
