@@ -115,6 +115,17 @@ class Overloaded(ServiceUnavailable):
     page_message = gettext_lazy("Too much is going on at the moment. Reload the page in a few seconds.")
 
 
+class AccessNotSet(APIProblem):
+    """The system is open only by default, and `evidence` suggests that it should not be. A retry cannot help."""
+
+    status_code = HTTPStatus.SERVICE_UNAVAILABLE
+    default_code = "access-not-set"
+
+    def __init__(self, evidence: str) -> None:
+        remedy = "Start W2Meet with ACCESS=token or, to make every caller an administrator, with ACCESS=open."
+        super().__init__(f"{evidence} {remedy}")
+
+
 class GatewayTimeout(APIProblem):
     """The downstream service did not respond in time."""
 

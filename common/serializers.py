@@ -25,6 +25,7 @@ class DependencySerializer(ServiceSerializer):
     """The health of a dependency."""
 
     status = serializers.ChoiceField([HEALTHY, UNHEALTHY])
+    code = serializers.CharField(required=False, help_text="The kind of `error`, such as `unavailable`.")
     error = serializers.CharField(required=False, help_text="Why it is not healthy.")
     response_time_ms = serializers.FloatField()
     version = serializers.CharField(required=False)

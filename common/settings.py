@@ -20,13 +20,14 @@ if DEBUG:
     # W2Meet signs nothing, so it needs no key. But Django's error pages read every setting, and fail on an empty one.
     SECRET_KEY = secrets.token_urlsafe()
 DEFAULT_EXCEPTION_REPORTER_FILTER = "common.server.debug.URLMaskingFilter"
-ALLOWED_HOSTS = env.string_list(
-    "ALLOWED_HOSTS", "localhost,127.0.0.1,[::1],user-service,availability-service,suggestion-service"
-)
+ALLOWED_HOSTS = env.string_list("ALLOWED_HOSTS", env.DEFAULT_ALLOWED_HOSTS)
 
 # open: every caller is an administrator. token: each request needs a token, whose scopes determine what is allowed.
 ACCESS = env.access_mode("ACCESS")
 IS_OPEN = ACCESS == "open"
+IS_OPEN_BY_DEFAULT = IS_OPEN and not env.string("ACCESS", "")
+# Our gateway adds X-Forwarded-For to every request, and Forwarded only if there is a proxy in front of it.
+PROXY_HEADERS = ["Forwarded"] if env.boolean("HAS_GATEWAY", default=False) else ["Forwarded", "X-Forwarded-For"]
 
 INSTALLED_APPS = [
     "django.contrib.staticfiles",

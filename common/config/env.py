@@ -12,6 +12,8 @@ from common.config.redis_url import InvalidRedisURLError, RedisURL, parse_redis_
 
 DEFAULT_PUBLISH_ADDRESS = "127.0.0.1"
 _PUBLIC_URL_VARIABLES = ("USER_SERVICE_PUBLIC_URL", "AVAILABILITY_SERVICE_PUBLIC_URL", "SUGGESTION_SERVICE_PUBLIC_URL")
+_SERVICE_HOSTS = ("user-service", "availability-service", "suggestion-service")  # in the private network of containers
+DEFAULT_ALLOWED_HOSTS = ",".join(["localhost", "127.0.0.1", "[::1]", *_SERVICE_HOSTS])
 KEYGEN_COMMAND = "openssl rand -base64 32 | tr '+/' '-_'"
 
 
@@ -158,13 +160,14 @@ def access_mode(name: str) -> str:
 
 def is_published() -> bool:
     """Return whether other machines may connect, directly or through a proxy."""
-    hosts = filter(None, (urlsplit(url(variable)).hostname for variable in _PUBLIC_URL_VARIABLES))
+    public_hosts = filter(None, (urlsplit(url(variable)).hostname for variable in _PUBLIC_URL_VARIABLES))
+    added_hosts = {host.lower() for host in string_list("ALLOWED_HOSTS", "")}.difference(_SERVICE_HOSTS)
     has_other_address = string("PUBLISH_ADDRESS", DEFAULT_PUBLISH_ADDRESS) != DEFAULT_PUBLISH_ADDRESS
-    return has_other_address or not all(map(_is_loopback, hosts))
+    return has_other_address or not all(map(_is_loopback, [*public_hosts, *added_hosts]))
 
 
 def _is_loopback(host: str) -> bool:
     try:
-        return ip_address(host).is_loopback
+        return ip_address(host.strip("[]")).is_loopback
     except ValueError:
         return host == "localhost"

@@ -41,7 +41,7 @@ def get_health_report() -> HealthReport:
         result = {"status": HEALTHY, **client.check_health()}
     except APIProblem as exc:
         request_context.problem_code.set(exc.default_code)
-        result = {"status": UNHEALTHY, "error": str(exc.detail), **exc.extra}
+        result = {"status": UNHEALTHY, "code": exc.default_code, "error": str(exc.detail), **exc.extra}
     result["response_time_ms"] = round((time.perf_counter() - started_at) * 1000, 1)
     dependencies = {client.name: result}
     return HealthReport(

@@ -11,6 +11,7 @@ from redis.connection import parse_url
 
 from common.config.redis_url import STANDALONE, InvalidRedisURLError, RedisURL, parse_redis_url
 from compose.launcher.config import HOST, REDIS, env_name
+from user_service.store.keys import TOKENS_MARK
 
 CONNECT_TIMEOUT_SECONDS = 3
 
@@ -48,13 +49,16 @@ def find_free_port(preferred: Sequence[int]) -> int:
         return int(probe.getsockname()[1])
 
 
-def check_redis(url: str, password: str) -> None:
-    """Check that the Redis at `url` is reachable. Messages omit the URL, because it may contain a password."""
+def check_redis(url: str, password: str) -> bool:
+    """Check that the Redis at `url` is reachable, and return whether it is standalone and marked for tokens.
+
+    Messages omit the URL, because it may contain a password.
+    """
     try:
         address = parse_redis_url(url).with_password(password)
         if address.kind == STANDALONE:
-            _ping(address)
-        elif not any(_is_reachable(host) for host in address.hosts):
+            return _is_marked_for_tokens(address)
+        if not any(_is_reachable(host) for host in address.hosts):
             sys.exit(f"REDIS_URL: none of {address.format_address()} can be reached.")
     except InvalidRedisURLError as exc:
         sys.exit(f"REDIS_URL is not the address of a Redis: {exc}.")
@@ -62,13 +66,14 @@ def check_redis(url: str, password: str) -> None:
         sys.exit("REDIS_URL is not the address of a Redis: it has an unknown or malformed option.")
     except redis.RedisError as exc:
         sys.exit(f"REDIS_URL: the Redis at {address.format_address()} cannot be used: {exc}")
+    return False  # user-service finds the mark, and the start fails
 
 
-def _ping(address: RedisURL) -> None:
+def _is_marked_for_tokens(address: RedisURL) -> bool:
     options = parse_url(address.url)
     options.update(socket_timeout=CONNECT_TIMEOUT_SECONDS, socket_connect_timeout=CONNECT_TIMEOUT_SECONDS)
     options["password"] = address.password or None
-    redis.Redis(connection_pool=redis.ConnectionPool(**options)).ping()
+    return bool(redis.Redis(connection_pool=redis.ConnectionPool(**options)).exists(TOKENS_MARK))
 
 
 def _is_reachable(host: tuple[str, int]) -> bool:

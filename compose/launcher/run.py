@@ -1,6 +1,7 @@
 """Run the whole system on this machine, without containers. `make run` and `w2meet run` call it."""
 
 import fcntl
+import json
 import os
 import shlex
 import sys
@@ -54,8 +55,6 @@ def main() -> None:
     env.integer("WEB_CONCURRENCY", 2)  # validate it here: gunicorn's error would not name the variable
     ports = {service: env.port(env_name(service, "PORT"), default) for service, default in config.SERVICES.items()}
     publish_address = config.get_publish_address(env.DEFAULT_PUBLISH_ADDRESS)
-    is_access_set = bool(env.string("ACCESS", ""))
-    os.environ["ACCESS"] = env.access_mode("ACCESS")  # for commands, which do not get PUBLISH_ADDRESS
     config.configure_urls(ports, publish_address)
     hosts = list(dict.fromkeys([HOST, publish_address]))
 
@@ -68,7 +67,7 @@ def main() -> None:
             locks.append(venv_config.fileno())
         if redis_url := os.environ.get("REDIS_URL"):
             check_ports(ports, hosts)
-            check_redis(redis_url, env.string("REDIS_PASSWORD", ""))
+            _choose_access(is_marked=check_redis(redis_url, env.string("REDIS_PASSWORD", "")))
             stack.enter_context(share_settings(ports))
             address = parse_redis_url(redis_url)
             data_location = f"Redis at {address.format_address()}, database {address.database}"
@@ -76,9 +75,7 @@ def main() -> None:
             validate_settings_file()
             data_location = str(get_data_dir())
             locks.append(stack.enter_context(lock_data_dir(get_data_dir(), suggest_other=True)))
-            if not is_access_set and is_marked_for_tokens(get_data_dir()):
-                os.environ["ACCESS"] = "token"
-                print(MARKED_MESSAGE, flush=True)
+            _choose_access(is_marked=is_marked_for_tokens(get_data_dir()))
             programs.append(_prepare_local_redis(stack, ports, hosts))
         programs += [_build_service(service, port, hosts) for service, port in ports.items()]
         if is_enabled("calendars"):
@@ -90,7 +87,7 @@ def main() -> None:
         def finish_start() -> None:
             if not _wait_until_healthy(supervisor, ports):
                 return
-            if not redis_url and os.environ["ACCESS"] == "open":  # only now, so that a failed start keeps the mark
+            if not redis_url and not _needs_tokens():  # only now, so that a failed start keeps the mark
                 (get_data_dir() / TOKENS_MARK_FILE).unlink(missing_ok=True)
             _announce(supervisor, ports, data_location)
 
@@ -105,13 +102,26 @@ def build_gunicorn_command(service: str, *urls: str) -> list[str]:
     return [sys.executable, "-m", "gunicorn", f"--config={COMPOSE_DIR / 'gunicorn.conf.py'}", *binds, application]
 
 
+def _choose_access(*, is_marked: bool) -> None:
+    """Export ACCESS if it is `token`. Otherwise it stays as it is, because `open` lifts checks that the default has."""
+    if is_marked and not env.string("ACCESS", ""):
+        print(MARKED_MESSAGE, flush=True)
+        os.environ["ACCESS"] = "token"
+    elif _needs_tokens():  # for commands, which do not get PUBLISH_ADDRESS
+        os.environ["ACCESS"] = "token"
+
+
+def _needs_tokens() -> bool:
+    return env.access_mode("ACCESS") == "token"
+
+
 def _prepare_local_redis(stack: ExitStack, service_ports: Mapping[str, int], hosts: Sequence[str]) -> Program:
     """Point the services to a local Redis, share their settings until `stack` closes, and return that Redis."""
     port = _choose_redis_port()
     all_ports = {**service_ports, REDIS: port}
     check_ports(all_ports, hosts)
     data_dir = get_data_dir()
-    if os.environ["ACCESS"] == "token":
+    if _needs_tokens():
         (data_dir / TOKENS_MARK_FILE).touch(mode=0o600)
         if not env.string("REDIS_PASSWORD", ""):  # any account of this machine can connect to Redis
             os.environ["REDIS_PASSWORD"] = get_or_create_redis_password(data_dir)
@@ -159,6 +169,9 @@ def _wait_until_healthy(supervisor: Supervisor, ports: Mapping[str, int]) -> boo
     deadline = time.monotonic() + STARTUP_TIMEOUT_SECONDS
     for service, port in ports.items():
         while error := _fetch_health_error(f"http://{HOST}:{port}"):
+            if access_error := _find_access_error(error):
+                supervisor.abort(access_error)
+                return False
             if time.monotonic() > deadline:
                 supervisor.abort(f"{service} was not healthy after {STARTUP_TIMEOUT_SECONDS} s: {error}")
                 return False
@@ -172,7 +185,7 @@ def _announce(supervisor: Supervisor, ports: Mapping[str, int], data_location: s
     links = [f"Open the browsable API: {public_url}/?format=api", f"API documentation: {public_url}/docs"]
     if is_enabled("pages"):
         links.append(f"Web pages: {public_url}/start")
-    if os.environ["ACCESS"] == "token":
+    if _needs_tokens():
         # In a checkout, argv[0] is a module, which a script beside this Python has started.
         program = sys.argv[0] if sys.argv[0].endswith("w2meet") else str(Path(sys.executable).with_name("w2meet"))
         command = f"{shlex.quote(program)} {FIRST_TOKEN_ARGUMENTS}"
@@ -191,3 +204,12 @@ def _fetch_health_error(url: str) -> str | None:
         except requests.RequestException as exc:
             return str(exc)
     return None if response.status_code == HTTPStatus.OK else response.text
+
+
+def _find_access_error(health_error: str) -> str | None:
+    """Return the message if user-service reports that it refuses marked data. No waiting would end that."""
+    with suppress(ValueError, LookupError):  # it is no health report, or that of another service
+        status = json.loads(health_error)["dependencies"][REDIS]
+        if status["code"] == "access-not-set":
+            return str(status["error"])
+    return None

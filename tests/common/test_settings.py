@@ -60,6 +60,25 @@ def test_published_services_need_a_token_by_default(monkeypatch, service, addres
     assert evaluate_settings(f"{service}.settings")["ACCESS"] == expected
 
 
+@pytest.mark.parametrize(
+    ("hosts", "access", "expected"),
+    [
+        ("localhost,meet.example.org", "", "token"),
+        (".example.org", "", "token"),
+        ("192.0.2.7", "", "token"),
+        ("*", "", "token"),
+        ("meet.example.org", "open", "open"),
+        ("", "", "open"),
+        ("LocalHost,user-service,availability-service,suggestion-service,127.0.0.1,[::1]", "", "open"),
+    ],
+)
+def test_allowed_host_that_is_not_local_makes_tokens_the_default(monkeypatch, hosts, access, expected):
+    monkeypatch.setenv("ALLOWED_HOSTS", hosts)
+    monkeypatch.setenv("ACCESS", access)
+
+    assert evaluate_settings("user_service.settings")["ACCESS"] == expected
+
+
 @pytest.mark.parametrize("service", ["USER", "AVAILABILITY", "SUGGESTION"])
 @pytest.mark.parametrize(
     ("url", "access", "expected"),

@@ -220,8 +220,25 @@ def test_forged_forwarding_headers_are_replaced(stub_server: StubServer) -> None
         "X-Forwarded-Proto": ["http"],
         "X-Forwarded-For": [HOST],
         "X-Forwarded-Host": None,
-        "Forwarded": None,
+        "Forwarded": ["for=unknown"],
     }
+
+
+def test_open_system_serves_local_requests_through_the_gateway_but_no_proxy(running_redis: Redis) -> None:
+    with (
+        Service("user-service", REDIS_URL=running_redis.url, HAS_GATEWAY="true") as users,
+        Gateway(users.url) as gateway,
+    ):
+
+        def get_status(url: str, **headers: str) -> int:
+            return requests.get(url, headers=headers, timeout=30).status_code
+
+        assert get_status(f"{gateway.url}/users") == 200
+        for name in ("Forwarded", "X-Forwarded-For"):
+            assert get_status(f"{gateway.url}/users", **{name: FORGED[name]}) == 503
+            assert get_status(f"{gateway.url}/health", **{name: FORGED[name]}) == 200
+        # All that the gateway of 2.1 sends, which runs until the end of an upgrade.
+        assert get_status(f"{users.url}/users", **{"X-Forwarded-For": HOST, "X-Forwarded-Proto": "http"}) == 200
 
 
 def test_missing_service_returns_503(gateway: Gateway) -> None:

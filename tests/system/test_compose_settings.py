@@ -74,3 +74,4 @@ def test_compose_leaves_the_default_of_access_to_the_services() -> None:
     environment = yaml.safe_load(FILE.read_text())["x-environment"]
 
     assert (environment["ACCESS"], environment["PUBLISH_ADDRESS"]) == ("${ACCESS:-}", "${PUBLISH_ADDRESS:-127.0.0.1}")
+    assert environment["HAS_GATEWAY"] == "true"

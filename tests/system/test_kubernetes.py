@@ -30,7 +30,7 @@ SECRETS = {
 WITHOUT_EXAMPLE = {
     *("USER_SERVICE", "AVAILABILITY_SERVICE", "SUGGESTION_SERVICE"),
     *("USER_SERVICE_URL", "AVAILABILITY_SERVICE_URL", "REDIS_URL", "REDIS_SENTINEL_PASSWORD", "REDIS_REPLICAS"),
-    *("FORWARDED_ALLOW_IPS", "REDISCLI_AUTH"),
+    *("FORWARDED_ALLOW_IPS", "HAS_GATEWAY", "REDISCLI_AUTH"),
     *("HEALTH_BIND", "USER_SERVICE_BIND", "AVAILABILITY_SERVICE_BIND", "SUGGESTION_SERVICE_BIND"),
 }
 # Settings of Compose that a cluster does not need.
@@ -171,7 +171,7 @@ def test_secrets_are_referenced_and_documented(cluster: Cluster) -> None:
 def test_worker_and_user_service_have_the_same_settings(cluster: Cluster) -> None:
     service, reader = (cluster.environment(name, SECRETS) for name in ("user-service", READER))
 
-    assert service.keys() - reader.keys() - PARTS == {"FORWARDED_ALLOW_IPS", "OIDC_CLIENT_SECRET"}
+    assert service.keys() - reader.keys() - PARTS == {"FORWARDED_ALLOW_IPS", "HAS_GATEWAY", "OIDC_CLIENT_SECRET"}
     # The worker serves no requests, so it needs no host names.
     assert {name for name in reader if reader[name] != service[name]} == {"ALLOWED_HOSTS"}
 

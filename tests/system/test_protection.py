@@ -1,4 +1,4 @@
-"""A system that `make run` has started with tokens stays protected."""
+"""A system does not become open by accident, and one that has used tokens stays protected."""
 
 import os
 import stat
@@ -12,11 +12,14 @@ import redis
 import requests
 
 from compose.launcher.redis_server import find_redis_server
+from tests.support.api.problems import assert_problem
 from tests.support.system import commands
 from tests.support.system.processes import kill_program
-from tests.support.system.servers import HOST, ROOT, Redis, System, eventually
+from tests.support.system.servers import HOST, ROOT, Redis, Service, System, eventually
 
 REMINDER = "start once with ACCESS=open"
+MARKED = "This data was last served with tokens. Start W2Meet with ACCESS=token or,"
+PROXIED = "This request came through a proxy. Start W2Meet with ACCESS=token or,"
 
 
 def build_system(folder: Path, **env: str) -> System:
@@ -48,6 +51,68 @@ def test_failed_start_and_system_with_another_redis_leave_the_mark_alone(tmp_pat
         assert list_users_anonymously(data, REDIS_URL=other.url) == (200, False)
 
     assert list_users_anonymously(data) == (401, True)
+
+
+def test_own_redis_needs_tokens_until_a_start_with_open_access(tmp_path: Path) -> None:
+    with Redis(tmp_path) as own:
+        assert list_users_anonymously(tmp_path / "first", REDIS_URL=own.url, ACCESS="token") == (401, False)
+        assert list_users_anonymously(tmp_path / "second", REDIS_URL=own.url) == (401, True)
+        assert list_users_anonymously(tmp_path / "second", REDIS_URL=own.url, ACCESS="open") == (200, False)
+        assert list_users_anonymously(tmp_path / "first", REDIS_URL=own.url) == (200, False)
+
+
+def test_service_without_access_refuses_data_that_had_tokens_even_after_a_transfer(tmp_path: Path) -> None:
+    (tmp_path / "target").mkdir()
+    with Redis(tmp_path) as source, Redis(tmp_path / "target") as target:
+        with Service("user-service", REDIS_URL=source.url, ACCESS="token"):
+            assert commands.run("user_service", "migrate_store", "--to", target.url, REDIS_URL=source.url).code == 0
+
+        with Service("user-service", REDIS_URL=target.url) as users:
+            assert_problem(requests.get(f"{users.url}/users", timeout=30), 503, MARKED)
+            assert_problem(requests.delete(f"{users.url}/users/ann@example.org", timeout=30), 503, MARKED)
+            health = requests.get(f"{users.url}/health", timeout=30)
+            assert (health.status_code, "ACCESS=token" in health.text) == (503, True)
+
+
+@pytest.mark.long
+def test_data_is_marked_once_a_full_redis_has_room(tmp_path: Path) -> None:
+    with Redis(tmp_path) as own, own.client() as client:
+        with Service("user-service", REDIS_URL=own.url) as users:
+            assert users.is_healthy()
+        client.config_set("maxmemory", 1)
+        with Service("user-service", REDIS_URL=own.url, ACCESS="token") as users:
+            assert users.is_healthy()
+            client.config_set("maxmemory", 0)
+            assert users.is_healthy()
+
+        with Service("user-service", REDIS_URL=own.url) as users:
+            assert requests.get(f"{users.url}/users", timeout=30).status_code == 503
+
+
+def test_start_without_access_stops_if_only_redis_has_the_mark(tmp_path: Path) -> None:
+    assert list_users_anonymously(tmp_path, ACCESS="token") == (401, False)
+    (tmp_path / "needs-tokens").unlink()  # as in a backup from containers
+
+    with closing(build_system(tmp_path).start()) as refused:
+        assert refused.wait() != 0
+        assert "ACCESS=token" in refused.log.splitlines()[-1]
+        assert "not healthy after" not in refused.log
+
+
+@pytest.mark.parametrize("header", [{"X-Forwarded-For": "192.0.2.1"}, {"Forwarded": "for=192.0.2.1"}], ids=str)
+def test_system_without_settings_refuses_a_proxy_except_for_health_checks(running: System, header) -> None:
+    for url in running.urls.values():
+        assert_problem(requests.get(url, headers=header, timeout=30), 503, PROXIED)
+        page = requests.get(f"{url}/docs", headers=header | {"Accept": "text/html"}, timeout=30)
+        assert (page.status_code, "ACCESS=open" in page.text) == (503, True)
+        assert requests.get(f"{url}/health", headers=header, timeout=30).status_code == 200
+
+
+def test_explicitly_open_system_serves_a_proxy(tmp_path: Path) -> None:
+    headers = {"Host": "meet.example.org", "X-Forwarded-For": "192.0.2.1"}
+
+    with build_system(tmp_path, ACCESS="open", ALLOWED_HOSTS="meet.example.org") as system:
+        assert requests.get(f"{system.users}/users", headers=headers, timeout=30).status_code == 200
 
 
 def can_connect(system: System, password: str | None = None) -> bool:

@@ -122,7 +122,7 @@ def test_errors_of_indirect_dependencies_are_included(get_health: Callable[..., 
 
     assert response.status_code == 503
     result = response.json()["dependencies"]["user-service"]
-    assert result.keys() == {"status", "error", "dependencies", "response_time_ms"}
+    assert result.keys() == {"status", "code", "error", "dependencies", "response_time_ms"}
     assert result["error"] == "user-service says that it is unhealthy."
     assert result["dependencies"] == broken
 

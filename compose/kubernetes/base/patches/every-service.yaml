@@ -18,6 +18,7 @@ spec:
             - {name: ALLOWED_HOSTS, value: "localhost,user-service,availability-service,$(HOSTS)"}
             # Trust the forwarding headers: all requests pass the gateway, which overwrites them.
             - {name: FORWARDED_ALLOW_IPS, value: "*"}
+            - {name: HAS_GATEWAY, value: "true"}
           ports:
             - {name: http, containerPort: 8000}
           # The service checks its settings and loads the application before it listens.
