@@ -71,7 +71,7 @@ def _check_user(
 ) -> Iterator[tuple[str, Slot, str]]:
     """Yield the event's id, the slot and the reason for each conflict. Of a running meeting, only the rest counts.
 
-    Hours that a user has marked overrule their week and their calendars, and so conflict only with other meetings.
+    Hours that a user has marked overrule their week and their calendars, but neither an override nor another meeting.
     """
     time = merge(clip((slot for meeting in meetings for slot in meeting.slots), now, FOREVER))
     if not time:
@@ -93,7 +93,7 @@ def _check_user(
         for slot in slots:
             if not (rest := clip([slot], now, FOREVER)):
                 continue
-            if follows_week and (reason := _explain_hours(availability, *rest)):
+            if reason := _explain_hours(availability, rest[0], follows_week=follows_week):
                 yield event_id, slot, reason
             elif reserved.is_taken_by_other(event_id, rest):
                 yield event_id, slot, OTHER_MEETING
@@ -101,13 +101,19 @@ def _check_user(
                 yield event_id, slot, group.CALENDAR
 
 
-def _explain_hours(user: Availability, slot: Slot) -> str | None:
-    """Return why a slot is outside the user's week and overrides, if it is. Only the overrides near it are decoded."""
+def _explain_hours(user: Availability, slot: Slot, *, follows_week: bool) -> str | None:
+    """Return why a slot is outside the user's week and overrides, if it is. Only the overrides near it are decoded.
+
+    Unless the meeting `follows_week`, only the time counts that an override takes away from that week.
+    """
     if user.overrides:
         start, end = slot
         days = (from_epoch_minutes(minute) for minute in range(start - DAY_MINUTES, end + 2 * DAY_MINUTES, DAY_MINUTES))
         dates = {day.date().isoformat() for day in days}
         user = user._replace(overrides={day: user.overrides[day] for day in dates if day in user.overrides})
+    if not follows_week:
+        usual_time = user._replace(overrides={}).compute_available(*slot) if user.overrides else ()
+        return group.DATE if usual_time and subtract(usual_time, user.compute_available(*slot)) else None
     reason = explain_unavailable(user, [slot])
     return None if reason == group.CALENDAR else reason
 
