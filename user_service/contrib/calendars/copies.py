@@ -31,7 +31,7 @@ def exclude_copies(
         reserved: The slots of all the user's meetings. A long busy interval that consists of these is no absence.
     """
     own_slots = Counter(slots) | Counter({slot for _, slot in past_slots})
-    if not own_slots:
+    if not own_slots or calendar.has_no_copies:
         return calendar.busy
     appointments = Counter(calendar.get_appointments(own_slots))
     # A calendar can have thousands of intervals before and after the meeting, which stay as they are.

@@ -257,6 +257,8 @@ class Calendar:
         pushed_intervals: What `busy` is resolved from, if it was pushed with dates. Otherwise empty.
         packed_appointments: Use `get_appointments` and `with_busy`. Empty if the source has only merged busy time. None
             if the last sync or push was that of a release that does not store appointments.
+        has_no_copies: Whether the busy times are those of an uploaded file without any sign of W2Meet, such as a
+            timetable. False if a release up to 2.1 has read it, because that kept too little of the file to tell.
         unread_events: The number of events that could not be parsed completely.
         missing_as_of: The values of `SyncState.missing_as_of`. Unlike `missing` and the sync state, they stay with the
             busy times when the calendar is replaced.
@@ -289,6 +291,7 @@ class Calendar:
     busy: Intervals = ()
     pushed_intervals: pushed.PushedIntervals = ()
     packed_appointments: str | None = None
+    has_no_copies: bool = False
     unread_events: int = 0
     missing: tuple[MissingCalendar, ...] = ()
     missing_as_of: tuple[int | None, ...] = ()
@@ -400,6 +403,8 @@ class Calendar:
             record["pushed"] = checksum, self.pushed_intervals
         if self.days_ahead != MIN_DAYS_AHEAD:
             record["days_ahead"] = checksum, self.days_ahead
+        if self.has_no_copies:
+            record["no_copies"] = True
         if self.oversized_until:
             record["oversized_until"] = self.oversized_until
         if self.missing_as_of:
@@ -431,6 +436,7 @@ class Calendar:
         checksum, days_ahead = stored.pop("days_ahead", (None, None))
         if checksum == current_checksum:  # 2.0 keeps the key when it syncs the calendar
             values["days_ahead"] = days_ahead
+        values["has_no_copies"] = stored.pop("no_copies", False)
         values["oversized_until"] = stored.pop("oversized_until", 0)
         as_of, missing_as_of = stored.pop("missing_as_of", (None, ()))
         if as_of == values["as_of"]:  # 1.26 keeps the key when it syncs the account

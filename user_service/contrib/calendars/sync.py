@@ -193,7 +193,9 @@ def sync_upload(calendar: Calendar, user: User, start: int, end: int) -> Calenda
 
 def sync_file(calendar: Calendar, user: User, start: int, end: int) -> Calendar:
     """Parse the compressed file in `cached_content`, and replace it with its reduced form."""
-    options = _build_parse_options(calendar, user, start, end)
+    # Up to 1.10, an upload that had been reduced got no digest either.
+    is_new_upload = calendar.kind == CalendarKind.UPLOAD and not calendar.digest and calendar.state != CalendarState.OK
+    options = _build_parse_options(calendar, user, start, end)._replace(is_new_upload=is_new_upload)
     [result], [reduced_file] = _parse_in_sandbox(files.parse_compressed_file, calendar.cached_content, options)
     if result["error"]:
         raise CalendarParseError(result["error"])
@@ -202,6 +204,7 @@ def sync_file(calendar: Calendar, user: User, start: int, end: int) -> Calendar:
         calendar.with_busy(times.busy, list_times(times.appointments)),
         covers=(start, result["covers_until"]),
         cached_content=reduced_file,
+        has_no_copies=result.get("has_no_copies", calendar.has_no_copies),
         unread_events=times.unread_events,
     )
 

@@ -7,6 +7,7 @@ from collections.abc import Iterator, Sequence
 from datetime import UTC, datetime, timedelta
 from typing import Any
 from urllib.parse import urlencode
+from uuid import uuid4
 
 import django_redis
 import pytest
@@ -16,6 +17,7 @@ from rest_framework.test import APIClient
 
 from common.clock import current_minute
 from common.domain.intervals import pack
+from common.ical.files import build_uid
 from tests.support.api.stub_server import StubServer, respond_with
 from tests.support.calendars import calendar_providers as dav
 from tests.support.calendars.calendar_api import CALENDARS, WORK, busy, connect, put, sync_again, sync_due
@@ -68,8 +70,13 @@ def vfreebusy(times: str) -> str:
     return f"BEGIN:VFREEBUSY\nFREEBUSY:{period}\nEND:VFREEBUSY\n"
 
 
-def upload(client: APIClient, *components: str, name: str = "work") -> None:
-    assert put(client, f"{CALENDARS}/{name}", calendar(*components)).status_code == 202
+EARLIER = vevent("2029-06-04 10:00/11:00", uid=build_uid("earlier"))
+
+
+def upload(client: APIClient, *components: str, name: str = "work", is_export: bool = True) -> None:
+    """Upload a file. The export of Ann's own calendar also has an earlier meeting of W2Meet."""
+    earlier = [EARLIER] if is_export else []
+    assert put(client, f"{CALENDARS}/{name}", calendar(*components, *earlier)).status_code == 202
     sync_due()
 
 
@@ -135,6 +142,72 @@ def test_only_an_appointment_with_the_meetings_times_is_its_copy(
     upload(client, *map(vevent, appointments))
 
     assert query(client) == expected
+
+
+def list_reasons(client):
+    [booking] = client.get("/bookings?conflicts=true").json()["results"]
+    return [conflict["because"] for conflict in booking["conflicts"]]
+
+
+@pytest.mark.usefixtures("booked")
+def test_lecture_in_a_timetable_is_no_copy(client, book):
+    upload(client, vevent(COPY, "URL:https://example.org/event/lecture", uid=str(uuid4())), is_export=False)
+
+    assert (query(client), list_reasons(client)) == ([COPY], ["calendar"])
+    sync_again(client)  # of the reduced file
+    assert book("interview", hour(14)).status_code == 200
+    assert book("interview", hour(10)).status_code == 409
+
+
+@pytest.mark.usefixtures("booked")
+@pytest.mark.parametrize(
+    "copy",
+    [
+        pytest.param(vevent(COPY, uid=build_uid("copy")), id="UID"),
+        pytest.param(vevent(COPY, uid=build_uid("copy").upper()), id="UID in upper case"),
+        pytest.param(vevent(COPY, "DESCRIPTION:https://w2.test/event/7k2m9x4q", " v8b3n6td"), id="folded link"),
+        pytest.param(vfreebusy(COPY), id="VFREEBUSY"),
+    ],
+)
+def test_upload_with_a_sign_of_w2meet_can_hold_a_copy(client, copy):
+    upload(client, vevent(COPY), is_export=False)  # the file that it replaces
+
+    upload(client, copy, is_export=False)
+    sync_again(client)  # of the reduced file, which has lost the sign
+
+    assert (query(client), list_reasons(client)) == ([], [])
+
+
+@pytest.mark.usefixtures("booked")
+def test_imported_file_of_a_booking_is_its_copy(client):
+    assert put(client, WORK, client.get("/bookings/interview?format=ics").content).status_code == 202
+    sync_due()
+
+    assert list_reasons(client) == []
+
+
+@pytest.mark.usefixtures("booked")
+def test_timetable_holds_no_copy_until_a_feed_replaces_it(client, feed):
+    upload(client, vevent(COPY), is_export=False)
+    put(client, WORK, calendar(vevent(COPY)))
+    assert query(client) == [COPY]  # before the worker has read it
+    feed.behave = respond_with(calendar(vevent(COPY)), "200 OK", "text/calendar")
+
+    put(client, WORK, {"kind": "feed", "url": feed.url})
+    sync_due()
+
+    assert query(client) == []
+
+
+@pytest.mark.usefixtures("booked")
+@pytest.mark.parametrize("fields", [{}, {"digest": ""}], ids=["2.1", "1.10"])
+def test_upload_that_an_earlier_release_has_reduced_can_hold_a_copy(client, fields):
+    upload(client, vevent(COPY))
+    edit_record(**fields)
+
+    sync_again(client)
+
+    assert query(client) == []
 
 
 FEBRUARY = {"start": "2030-02-11", "end": "2030-02-12"}
@@ -204,7 +277,10 @@ def test_only_one_appointment_of_a_file_is_the_copy(client, book, uids, expected
 @pytest.mark.usefixtures("booked")
 @two_appointments
 def test_only_one_appointment_of_an_archive_is_the_copy(client, uids, expected):
-    work, home = calendar(vevent(COPY, uid=uids[0])), calendar(vevent("14:00/15:00"), vevent(COPY, uid=uids[1]))
+    work, home = (
+        calendar(vevent(COPY, uid=uids[0])),
+        calendar(vevent("14:00/15:00"), vevent(COPY, uid=uids[1]), EARLIER),
+    )
     upload_archive(client, work, home)
     assert query(client) == [*expected, "14:00/15:00"]
 
@@ -215,7 +291,7 @@ def test_only_one_appointment_of_an_archive_is_the_copy(client, uids, expected):
 
 @pytest.mark.usefixtures("booked")
 def test_appointments_without_a_uid_differ(client):
-    file = calendar(vevent(COPY, uid=""))
+    file = calendar(vevent(COPY, uid=""), EARLIER)
 
     upload_archive(client, file, file)
 

@@ -4,7 +4,7 @@ import re
 import zlib
 from datetime import date, timedelta
 from io import BytesIO
-from typing import NamedTuple, TypedDict
+from typing import NamedTuple, NotRequired, TypedDict
 from zipfile import BadZipFile, ZipFile, ZipInfo
 
 from common.domain import timezones
@@ -29,6 +29,11 @@ _ZIP_ENCRYPTED_FLAG = 0x1
 _FILE_EXTENSIONS = (".ics", ".ical", ".vcs")
 _SNIFF_BYTES = 4 * 64  # enough for the first line in UTF-32
 
+# What the copy of a meeting has: a UID like those of `build_uid`, or the link to its page. A VFREEBUSY keeps neither.
+_SIGN_OF_COPY = re.compile(
+    rb"\nUID:[0-9a-f]{8}-[0-9a-f]{4}-5[0-9a-f]{3}-[89ab]|/event/[0-9a-z]{16}\b|\nBEGIN:VFREEBUSY", re.IGNORECASE
+)
+
 _EXCHANGE_PRODID = "Microsoft Exchange Server"
 _EXCHANGE_DEFAULT_RANGE = timedelta(days=90)
 # Matches only the days 1 to 28. They exist in every month, so parsing a match cannot fail on an impossible day.
@@ -47,6 +52,7 @@ class ParseOptions(NamedTuple):
     end: int
     tentative_is_busy: bool
     transparent_is_busy: bool = False
+    is_new_upload: bool = False
 
 
 class ParseResult(TypedDict):
@@ -57,6 +63,7 @@ class ParseResult(TypedDict):
     appointments: list[tuple[int, int, str]]  # the fields of each Appointment
     unread_events: int  # events that could not be parsed completely
     covers_until: int
+    has_no_copies: NotRequired[bool]  # only for a new upload, because a reduced file has lost the signs
 
 
 def parse_compressed_file(compressed: bytes, options: ParseOptions) -> tuple[list[ParseResult], list[bytes]]:
@@ -124,6 +131,9 @@ def _parse_calendar(files: list[bytes], options: ParseOptions) -> tuple[ParseRes
     result = ParseResult(
         error="", busy=busy, appointments=digested, unread_events=unread_events, covers_until=covers_until
     )
+    if options.is_new_upload:
+        blocks = (block for content in contents for block in ical.iter_unfolded_blocks(content))
+        result["has_no_copies"] = not any(_SIGN_OF_COPY.search(b"\n" + block) for block in blocks)
     return result, reduced_file
 
 
