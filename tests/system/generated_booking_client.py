@@ -1,10 +1,10 @@
-"""Create a token with the scope `bookings`, book and list meetings, with a client made by openapi-python-client."""
+"""Create a token with the scope `bookings`, and book, move and list, with a client made by openapi-python-client."""
 
 import sys
-from datetime import UTC, date, datetime
+from datetime import UTC, date, datetime, timedelta
 
 from user_client import AuthenticatedClient
-from user_client.api.bookings import book
+from user_client.api.bookings import book, list_bookings
 from user_client.api.tokens import create_token
 from user_client.api.users import list_meetings
 from user_client.models import NewBooking, NewToken, RepeatEnum, ScopesEnum
@@ -19,5 +19,8 @@ for name, hour, series in (("talk", 9, {}), ("weekly", 10, {"repeat": RepeatEnum
     start, end = (datetime(2030, 1, 7, hour + offset, tzinfo=UTC) for offset in (0, 1))
     booking = NewBooking(title="Talk", attendees=[email], start=start, end=end, if_free=False, **series)
     book.sync(name, client=client, body=booking)
+talk, _ = list_bookings.sync(client=client, attendees=[email], start="2030-01-07").results
+start, end = (time - timedelta(hours=1) for time in (talk.start, talk.end))
+book.sync(talk.id, client=client, body=NewBooking(title="Talk", attendees=[email], start=start, end=end, if_free=False))
 for meeting in list_meetings.sync(email, client=client, start="2030-01-07").results:
     print(meeting.booking, meeting.start.isoformat(), len(meeting.meetings), meeting.url)

@@ -14,6 +14,7 @@ import subprocess
 import sys
 from collections.abc import Iterator
 from contextlib import ExitStack
+from functools import partial
 from pathlib import Path
 from typing import Any
 
@@ -23,6 +24,7 @@ import requests
 from tests.support.api.stub_server import StubServer, respond_with
 from tests.support.calendars.emulators import install, pip_install
 from tests.support.system import commands
+from tests.support.system.releases import OldService, unpack_release
 from tests.support.system.servers import ROOT, Redis, Service, System
 
 pytestmark = pytest.mark.long
@@ -229,8 +231,11 @@ def test_generated_client_runs_the_example_and_the_core_flow(
     ]
 
 
-def test_generated_client_books_with_the_scope_bookings(folder: Path, system: System) -> None:
-    generate(folder, "Python with openapi-python-client", user=system.users)
+@pytest.mark.parametrize("commit", [None, "626c7a5f"], ids=["this release", "2.1"])
+def test_generated_client_books_with_the_scope_bookings(folder: Path, commit: str | None) -> None:
+    build_service = partial(OldService, unpack_release(commit, folder / "old")) if commit else Service
+    with build_service("user-service") as source:
+        generate(folder, "Python with openapi-python-client", user=source.url)
     with Redis(folder) as redis, Service("user-service", REDIS_URL=redis.url, ACCESS="token") as service:
 
         def create_token(email: str, *scopes: str) -> str:
@@ -243,6 +248,6 @@ def test_generated_client_books_with_the_scope_bookings(folder: Path, system: Sy
 
     assert output.splitlines() == [
         "freebusy:read:all bookings",
-        "talk 2030-01-07T09:00:00+00:00 1 None",
+        "talk 2030-01-07T08:00:00+00:00 1 None",
         "weekly 2030-01-07T10:00:00+00:00 2 None",
     ]

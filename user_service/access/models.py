@@ -19,10 +19,16 @@ class Scope(StrEnum):
     READ_USERS = "users:read"
     WRITE_USERS = "users:write"
     BOOKINGS = "bookings"
+    READ_BOOKINGS = "bookings:read"
 
 
 ALL_SCOPES = tuple(scope.value for scope in Scope)
 DEFAULT_SCOPES = (Scope.SELF.value, Scope.FREEBUSY.value)
+# For each scope, the wider ones that include it.
+_WIDER_SCOPES: dict[str, tuple[str, ...]] = {
+    Scope.BOOKINGS: (Scope.WRITE_USERS,),
+    Scope.READ_BOOKINGS: (Scope.BOOKINGS, Scope.WRITE_USERS),
+}
 
 
 class DescendantPolicy(StrEnum):
@@ -152,8 +158,8 @@ class Caller:
         return self.is_provider_verified and not self.scopes
 
     def has_scope(self, scope: str) -> bool:
-        """Return whether the caller has a scope, or one that includes it: `users:write` includes `bookings`."""
-        return scope in self.scopes or (scope == Scope.BOOKINGS and Scope.WRITE_USERS in self.scopes)
+        """Return whether the caller has a scope, or one that includes it."""
+        return scope in self.scopes or not self.scopes.isdisjoint(_WIDER_SCOPES.get(scope, ()))
 
     def is_self(self, email: str) -> bool:
         """Return whether the caller may act as the user with this normalized email."""
@@ -163,7 +169,7 @@ class Caller:
 # With ACCESS=open, this is the caller of every request.
 ADMINISTRATOR = Caller(
     email=None,
-    scopes=frozenset(ALL_SCOPES),
+    scopes=frozenset(ALL_SCOPES) - {Scope.READ_BOOKINGS},  # `/me` lists them, and older generated clients reject it
     token_id="-",  # noqa: S106
     sees_all=True,
 )

@@ -19,10 +19,11 @@ SCOPE_DESCRIPTIONS: dict[str, str] = {
     Scope.READ_USERS.value: gettext_noop("The list of all users."),
     Scope.WRITE_USERS.value: gettext_noop("The records of all users."),
     Scope.BOOKINGS.value: gettext_noop("Booking and listing meetings for users whose availability it may see."),
+    Scope.READ_BOOKINGS.value: gettext_noop("Only listing and reading those meetings."),
 }
 
 # Using one of these on another user is recorded in the audit log.
-_ADMIN_SCOPES = (Scope.READ_USERS, Scope.WRITE_USERS, Scope.BOOKINGS)
+_ADMIN_SCOPES = (Scope.READ_USERS, Scope.WRITE_USERS, Scope.BOOKINGS, Scope.READ_BOOKINGS)
 
 
 def require_any_scope(caller: Caller, scopes: Collection[str], owner: str | None = None) -> None:

@@ -4,7 +4,7 @@ A booking is stored as an event that is scheduled from the start. So it reserves
 event, and neither kind can take the time of the other.
 """
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date, datetime
 from typing import NamedTuple
@@ -18,6 +18,7 @@ class BookingInput:
     """The validated fields of a booking.
 
     Attributes:
+        metadata: None keeps what is stored.
         timezone: The time zone in which invitees who are not users read the time, and in which a series keeps its
             local time. Defaults to that of the attendees.
         buffer: Minutes that the attendees need free before and after each meeting.
@@ -35,6 +36,7 @@ class BookingInput:
     place: str | None = None
     description: str | None = None
     reply_to: str | None = None
+    metadata: Mapping[str, str] | None = None
     series: Series | None = None
     timezone: str | None = None
     buffer: int = 0

@@ -26,3 +26,11 @@ def test_unchanged_form_sends_no_email(book, client, create_user, send_emails):
 
     assert book("one", form, ANN, "cy@example.org", invite=[ANN, EVE]).json()["timezone"] == "Europe/Berlin"
     assert send_emails() == []
+
+
+def test_new_metadata_sends_no_email(book, send_emails):
+    book("one", hour(9), invite=[EVE])
+    send_emails()
+
+    assert book("one", hour(9), invite=[EVE], metadata={"room": "2"}).status_code == 200
+    assert send_emails() == []

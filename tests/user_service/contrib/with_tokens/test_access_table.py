@@ -105,7 +105,8 @@ def callers(api_request: APIRequest, ann: str, create_token: CreateToken, others
         Caller(ORGANIZER, {"headers": auth_headers(others["key"]), "cookies": {KEY_COOKIE: others["key"]}}, others),
     ]
     tokens = {scope: create_token(ANN, scope) for scope in SCOPES}
-    tokens[Scope.BOOKINGS] = create_token(ANN, Scope.BOOKINGS, Scope.FREEBUSY)  # by itself, it reaches no user
+    for scope in (Scope.BOOKINGS, Scope.READ_BOOKINGS):
+        tokens[scope] = create_token(ANN, scope, Scope.FREEBUSY)  # by itself, it reaches no user
     session = start_session(authenticate_token(tokens[Scope.SELF]), tokens[Scope.SELF]).secret
     all_callers += [Caller(scope, {"headers": auth_headers(token)}, own_records) for scope, token in tokens.items()]
     return [*all_callers, Caller(Scope.SELF, {"cookies": {authentication.SESSION_COOKIE: session}}, own_records)]
@@ -117,7 +118,7 @@ def may_see(caller: Caller, row: Row, *, is_own: bool) -> bool:
         return True
     if caller.name == Scope.SELF:
         return is_own and bool(row.callers & {Scope.SELF, PERSON})
-    if caller.name in (Scope.BOOKINGS, Scope.FREEBUSY_ALL) and Scope.FREEBUSY in row.callers:
+    if caller.name in (Scope.BOOKINGS, Scope.READ_BOOKINGS, Scope.FREEBUSY_ALL) and Scope.FREEBUSY in row.callers:
         return True
     return caller.name in row.callers and (is_own or caller.name != PERSON)
 

@@ -20,7 +20,8 @@ pytestmark = pytest.mark.usefixtures("ann", "bob")
         ("GET", f"/users/{ANN}/meetings", {"self", "users:write"}),
         ("GET", "/bookings", {"users:write"}),  # `bookings` also needs `users:read`
         ("GET", f"/bookings?attendees={BOB}", {"users:write"}),  # `bookings` also needs a scope for availability
-        ("GET PUT DELETE", "/bookings/talk", {"bookings", "users:write"}),
+        ("GET", "/bookings/talk", {"bookings", "bookings:read", "users:write"}),
+        ("PUT DELETE", "/bookings/talk", {"bookings", "users:write"}),
     ],
 )
 def test_endpoint_needs_one_of_its_scopes(

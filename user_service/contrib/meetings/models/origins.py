@@ -179,6 +179,7 @@ class ApiBooking(_Origin):
         uid: The iCalendar UID.
         description: Plain text for the invitations and calendar files.
         reply_to: The address for replies to the invitations.
+        metadata: The client's own strings, by name. W2Meet only stores them.
         invitation_timezone: The time zone that the client chose for a single meeting, which is stored in UTC. Invitees
             who are not users read the time in it.
         booked_by_id: The user who made it, and who alone may change it with the scope `bookings`. Unlike
@@ -202,6 +203,7 @@ class ApiBooking(_Origin):
     uid: str | None = field(default=None, compare=False)
     description: str | None = None
     reply_to: str | None = None
+    metadata: Mapping[str, str] | None = None
     invitation_timezone: str | None = None
     booked_by_id: str | None = None
     needed_attendee_count: int | None = None

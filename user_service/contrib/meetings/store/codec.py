@@ -66,6 +66,7 @@ EVENT_KEYS = {
     "shown_in": "invitation_timezone",
     "booked_by": "booked_by_id",
     "needed": "needed_attendee_count",
+    "metadata": "metadata",
     "former_emails": "former_emails",
 }
 _LOCAL_TIMES_KEY = "local"
