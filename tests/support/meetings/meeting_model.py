@@ -69,6 +69,7 @@ class Meeting:
     moved: dict = field(default_factory=dict)  # the slot of each moved period
     invited: frozenset = frozenset()
     left: frozenset = frozenset()
+    unasked: frozenset = frozenset()  # those who have `left` a poll at another time than it has now
     unsubscribed: frozenset = frozenset()
     declined: frozenset = field(default=frozenset())  # pairs of a name and a period
 
@@ -178,7 +179,10 @@ class Meeting:
         return replace(self, declined=self.declined | {(name, period) for name in names})
 
     def move(self, at):
-        """Move the series. If no regular date overlaps its old time, that ends the declines of the whole series."""
+        """Move the series. If no regular date overlaps its old time, that ends the declines of the whole series.
+
+        A booking then invites those people again, and a poll leaves them out.
+        """
         new = self.reschedule(time=at)
         if any(minutes(self.slot(period, self.time)) & minutes(new.slot(period)) for period in new.regular):
             return new
@@ -186,7 +190,9 @@ class Meeting:
         for period in new.periods:
             if new.slot(period) in self.moved.values():  # it keeps the time that they declined
                 new = new.decline_date(period, self.left - silent)
-        return replace(new, left=frozenset(silent | (self.left if self.kind == "poll" else set())))
+        if self.kind == "poll":
+            return replace(new, left=self.left | silent, unasked=self.left | silent)
+        return replace(new, left=frozenset(silent))
 
     def decline(self, name):
         return replace(self, left=self.left | {name})

@@ -116,7 +116,8 @@ class Credentials:
         The key has priority: a personal link works whoever is logged in.
         """
         event, participants = aggregate.event, list(aggregate.participants.values())
-        if not self.is_organizer(event):  # an organizer cannot decline, but someone who was added with their key can
+        # An organizer cannot decline, but someone who was added with their key can. A reopened poll asks anew.
+        if event.slot and not self.is_organizer(event):
             participants += aggregate.absent_participants.values()
         for participant in participants:
             if self.matches_key(participant.key_digest):

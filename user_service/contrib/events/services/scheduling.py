@@ -71,7 +71,7 @@ def preview_forced_schedule(aggregate: EventAggregate, event: Event, credentials
 def get_moving_organizer(aggregate: EventAggregate, credentials: Credentials) -> Participant | None:
     """Return the marked answer with which the organizer attends her poll, if these credentials may add hours to it."""
     own = credentials.get_own_participant(aggregate)  # in a shared browser, it may be that of another user's login
-    if own is None or own.is_user or not (aggregate.event.is_organized_by(own) and can_attend(own, credentials)):
+    if not (own and own.marks and own.owner and aggregate.event.is_organized_by(own) and can_attend(own, credentials)):
         return None
     return own if aggregate.event_for_participant(own).upcoming_meetings(timezone.now()) else None
 

@@ -184,7 +184,7 @@ class EventAggregate:
         }
 
     def has_declined(self, absent: Participant) -> bool:
-        """Return whether one of the `absent_participants` chose that. If not, a booking went ahead without them."""
+        """Return whether one of the `absent_participants` chose that. If not, the meeting went ahead without them."""
         return absent.name in self.event.withdrawn_names
 
     def with_history(self, previous: Self, now: int) -> Self:

@@ -30,7 +30,7 @@ from common.domain.timezones import DAY, from_local, to_epoch_minutes, to_local
 from user_service.contrib.meetings.models.aggregate import EventAggregate
 from user_service.contrib.meetings.models.event import Event, MovedDate, PastSchedule, Series
 from user_service.contrib.meetings.models.participant import MAX_PARTICIPANTS, Participant
-from user_service.contrib.meetings.models.reopening import reopen, with_declined_hours, without_declined_hours
+from user_service.contrib.meetings.models.reopening import as_returnable, as_unreturnable, end_declines, reopen
 from user_service.contrib.meetings.models.times import Slot, move_slot
 
 _MAX_MEETING_SHIFT = timedelta(weeks=2)  # of a monthly meeting, if its series moves to an adjacent weekday
@@ -186,7 +186,7 @@ def reschedule(
     A decline holds while the meeting overlaps the declined time. If no regular meeting overlaps any more, those of the
     `absent_participants` who are `reinvitable` attend them again, unless they have unsubscribed and would not hear of
     it. An optional attendee who was only busy does so at any new time. A moved date keeps its time, and so stays
-    declined, even if that becomes its regular time.
+    declined, even if that becomes its regular time. A poll invites nobody again: see `end_declines`.
     """
     if not (old.event.slot and event.slot):
         return reopen(old, event)
@@ -201,6 +201,8 @@ def reschedule(
             new = withdraw(new, replace(participant, absences=()))
         elif has_left and has_moved:
             new = withdraw(new, participant)
+    if has_moved and event.poll:
+        return end_declines(new)
 
     moved_slots = {moved.slot for moved in old.event.moved_dates.values()}
     unchanged_dates = {day for day, slot in event.meetings_by_date.items() if slot in moved_slots}
@@ -399,7 +401,7 @@ def remove(old: EventAggregate, participant: Participant) -> EventAggregate:
 
 def withdraw(old: EventAggregate, participant: Participant, *, has_declined: bool = True) -> EventAggregate:
     """Take a participant out of all meetings, by their choice or not. Their record is kept, so that they can return."""
-    new, record = remove(old, participant), with_declined_hours(old.event, participant)
+    new, record = remove(old, participant), as_returnable(old.event, participant)
     record = replace(record, was_required=old.resolve_name(participant.name) in old.event.required_names)
     event = replace(
         new.event,
@@ -419,7 +421,7 @@ def undo_decline(old: EventAggregate, declined: Participant) -> EventAggregate:
     """Let one of the `absent_participants` attend again. Single dates that they had declined stay declined."""
     others = tuple(other for other in old.absent_participants.values() if other != declined)
     event = replace(old.event, absent_records=others)
-    return old.with_event(event).with_returned(without_declined_hours(declined))
+    return old.with_event(event).with_returned(as_unreturnable(declined))
 
 
 def decline_date(old: EventAggregate, participant: Participant, day: date, now: datetime) -> EventAggregate:

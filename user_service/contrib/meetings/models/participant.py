@@ -29,7 +29,7 @@ _STORED_KEYS = (
     *("timezone", "hours", "if_needed", "asked", "asked_in", "email", "user_id"),
     *("owner", "owner_email", "own_hours", "own_hours_in"),
     *("former_name", "mailbox", "language", "absences", "declined_hours", "unreserved"),
-    *("unsubscribed", "unsubscribed_at", "optional", "required"),
+    *("unsubscribed", "unsubscribed_at", "optional", "required", "can_return"),
 )
 # The attribute that each key holds, except for those of the answer.
 _ATTRIBUTES = {

@@ -160,7 +160,7 @@ def _build_not_free_error(aggregate: EventAggregate, conflicts: Conflicts, **ext
 
 def _format_not_free(aggregate: EventAggregate, names: Sequence[str]) -> str:
     """Return why these names block a change. `if_free` can have any name, also that of someone who has declined."""
-    declined = set(map(normalize_name, aggregate.event.withdrawn_names))
+    declined = {*map(normalize_name, aggregate.event.withdrawn_names), *aggregate.absent_participants}
     unknown = [name for name in names if not (aggregate.get_participant(name) or normalize_name(name) in declined)]
     sentences = []
     if busy := [name for name in names if name not in unknown]:

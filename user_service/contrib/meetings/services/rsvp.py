@@ -14,12 +14,25 @@ from rest_framework.exceptions import PermissionDenied
 
 from common.exceptions import Conflict
 from user_service.access.models import Scope
-from user_service.contrib.meetings.exceptions import NotFree, OrganizerCannotDecline, UnknownParticipant
+from user_service.contrib.meetings.exceptions import (
+    NotFree,
+    OrganizerCannotDecline,
+    TooManyParticipants,
+    UnknownParticipant,
+)
 from user_service.contrib.meetings.identifiers import normalize_name
-from user_service.contrib.meetings.models import Event, EventAggregate, Participant, Slot, change_rules
+from user_service.contrib.meetings.models import (
+    MAX_PARTICIPANTS,
+    Event,
+    EventAggregate,
+    Participant,
+    Slot,
+    change_rules,
+)
 from user_service.contrib.meetings.models.attendance import compute_left_out, compute_upcoming_left_out
 from user_service.contrib.meetings.models.change_rules import Conflicts, Gains, IfBusy
 from user_service.contrib.meetings.models.poll_needs import get_reservation_gains, with_attendance
+from user_service.contrib.meetings.models.reopening import get_former_decliners
 from user_service.contrib.meetings.permissions import Credentials, RateLimit, owns_email
 from user_service.contrib.meetings.services.availability import get_gain_conflicts, get_seen_intervals
 from user_service.contrib.meetings.services.changes import change_meeting
@@ -62,6 +75,7 @@ def undo_decline(event_id: str, name: str, credentials: Credentials) -> None:
         UnknownEvent, UnknownParticipant: There is no such event, or nobody with this name has declined.
         KeyRequired, PermissionDenied, Throttled: See `Credentials`.
         Conflict: The event has no upcoming meeting.
+        TooManyParticipants: The event is full.
         NotFree: The participant is a user, and is not free at any of the meetings.
     """
 
@@ -73,9 +87,7 @@ def undo_decline(event_id: str, name: str, credentials: Credentials) -> None:
         credentials.check_participant(participant)
         if attending:  # the form was submitted twice
             return aggregate
-        if not aggregate.event.upcoming_meetings(timezone.now()):
-            raise Conflict(gettext("No time is scheduled at the moment. Go back, and reload the page."))
-        return change_rules.undo_decline(aggregate, participant)
+        return _with_returned(aggregate, participant)
 
     credentials.check_rate_limit(RateLimit.UPDATE)
     new = change_meeting(event_id, edit, IfBusy.DECLINE, find_conflicts=partial(_find_undo_conflicts, credentials)).new
@@ -89,11 +101,13 @@ def attend(event_id: str, name: str, credentials: Credentials) -> None:
     """Reserve the upcoming meetings that a poll has left a user out of, in whole or in part.
 
     Only her other meetings prevent that. Her calendars and her answer do not count. The hours are added to her marks.
+    Whoever has declined an earlier time joins in the same way, even a guest.
 
     Raises:
         UnknownEvent, UnknownParticipant: There is no such event or participant.
         PermissionDenied: See `can_attend`.
         Throttled: See `Credentials`.
+        Conflict, TooManyParticipants: See `undo_decline`.
         NotFree: She has another meeting on each of those dates.
     """
     now = timezone.now()
@@ -101,13 +115,20 @@ def attend(event_id: str, name: str, credentials: Credentials) -> None:
 
     def edit(aggregate: EventAggregate) -> EventAggregate:
         nonlocal missing
-        user = aggregate.get_participant(name)
+        absent = get_former_decliners(aggregate).get(normalize_name(name))
+        user = absent or aggregate.get_participant(name)
         if user is None:
             raise UnknownParticipant(name)
         if not can_attend(user, credentials):
             raise PermissionDenied(gettext("Only %(name)s can do this, after logging in.") % {"name": user.name})
-        left_out = compute_upcoming_left_out(aggregate.event, user, now)
-        missing = left_out | aggregate.partly_reserved_for_owner(user, now)
+        if absent:
+            aggregate = _with_returned(aggregate, absent)
+            user = aggregate.participants[aggregate.resolve_name(name)]
+            upcoming = change_rules.get_attended_meetings(aggregate, user, now)
+            missing = {day: slot for day, slot in aggregate.event.meetings_by_date.items() if slot in upcoming}
+        else:
+            left_out = compute_upcoming_left_out(aggregate.event, user, now)
+            missing = left_out | aggregate.partly_reserved_for_owner(user, now)
         if not missing:  # the form was submitted twice
             return aggregate
         return aggregate.with_participant(name, with_attendance(aggregate.event, user, missing))
@@ -127,9 +148,9 @@ def attend(event_id: str, name: str, credentials: Credentials) -> None:
 
 
 def can_attend(participant: Participant, credentials: Credentials) -> bool:
-    """Return whether this is the answer's owner. Anyone else could read her meetings from the result of `attend`."""
+    """Return whether this is the guest or the answer's owner. Anyone else could read her meetings from `attend`."""
     owner = participant.owner
-    return owner is not None and credentials.is_participant(participant) and sees_all_meetings(credentials, owner)
+    return credentials.is_participant(participant) and (owner is None or sees_all_meetings(credentials, owner))
 
 
 def check_can_decline(event: Event, participant: Participant, credentials: Credentials) -> None:
@@ -166,6 +187,14 @@ def get_busy_absences(aggregate: EventAggregate, participant: Participant, crede
     accepted = aggregate.with_participant(participant.name, replace(participant, absences=()))
     gains = change_rules.get_gains(aggregate, accepted, timezone.now())
     return list(_find_undo_conflicts(credentials, aggregate, accepted, gains).get(participant.name, ()))
+
+
+def _with_returned(aggregate: EventAggregate, absent: Participant) -> EventAggregate:
+    if not aggregate.event.upcoming_meetings(timezone.now()):
+        raise Conflict(gettext("No time is scheduled at the moment. Go back, and reload the page."))
+    if len(aggregate.participants) >= MAX_PARTICIPANTS:
+        raise TooManyParticipants
+    return change_rules.undo_decline(aggregate, absent)
 
 
 def _find_undo_conflicts(credentials: Credentials, old: EventAggregate, new: EventAggregate, gains: Gains) -> Conflicts:

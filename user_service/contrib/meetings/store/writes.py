@@ -152,7 +152,7 @@ def update_for_user_change(
             if pending:
                 added_emails = {attendance.email for attendance in _get_attendances(new) - _get_attendances(old)}
                 commands += build_enqueue_sync_commands(event_id, added_emails)
-        if commands and old.recipients:
+        if commands and _has_addressees(old):
             commands.append(_build_outbox_command(event_id, due_at=int(time.time())))
 
         conditions = if_revision_is(event_id, old.revision)
@@ -239,9 +239,14 @@ def _build_update_commands(
     replaces_canceled_meeting = not old.is_saved and new.revision > 1  # see `_get_last_revision`
     if replaces_canceled_meeting:
         commands.append(command("DEL", keys.canceled_meeting(event_id)))
-    if old.recipients or new.recipients or new.event.response_thresholds:
+    if _has_addressees(old) or _has_addressees(new) or new.event.response_thresholds:
         commands.append(_build_outbox_command(event_id, due_at=new.changed_at))
     return commands
+
+
+def _has_addressees(aggregate: EventAggregate) -> bool:
+    """Return whether anyone can get a notification. Whoever has declined a poll is told of its next time."""
+    return bool(aggregate.recipients) or any(absent.notification_email for absent in aggregate.event.absent_records)
 
 
 def _build_references(old: EventAggregate, new: EventAggregate, rescheduled_emails: Collection[str] = ()) -> list[str]:

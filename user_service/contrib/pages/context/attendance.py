@@ -9,6 +9,7 @@ from common.domain import timezones
 from user_service.access.models import Caller
 from user_service.contrib.meetings.formatting import format_truncated_list
 from user_service.contrib.meetings.models import EventAggregate
+from user_service.contrib.meetings.models.reopening import get_former_decliners
 from user_service.contrib.meetings.permissions import Credentials
 from user_service.contrib.meetings.services.rsvp import can_attend, get_attendee_conflicts
 from user_service.contrib.notifications.services.recipients import get_account_timezones
@@ -25,11 +26,11 @@ class AttendeeRow(NamedTuple):
     """A participant for whom the recipient can decline. A single meeting has no dates."""
 
     name: str
-    has_declined: bool
-    dates: DateList | None
-    left_out: LeftOutNotice | None
-    partly_reserved_dates: str
-    can_attend: bool
+    has_declined: bool = False
+    dates: DateList | None = None
+    left_out: LeftOutNotice | None = None
+    partly_reserved_dates: str = ""
+    can_attend: bool = False
 
 
 def build_attendance_context(
@@ -51,7 +52,10 @@ def build_attendance_context(
     if event.upcoming_meetings(now):
         tz = timezones.get_timezone(timezone_name)
         for participant in participants:
-            if participant in declined or not event.is_organized_by(participant):
+            if participant in get_former_decliners(aggregate).values():
+                left_out = build_left_out_notice(aggregate, participant, credentials, tz, now)
+                attendees.append(AttendeeRow(participant.name, left_out=left_out))
+            elif participant in declined or not event.is_organized_by(participant):
                 is_logged_in = caller is not None and participant.is_user and caller.is_self(participant.email)
                 conflicts = get_attendee_conflicts(aggregate, credentials) if is_logged_in and event.series else None
                 dates = build_date_list(aggregate, participant, credentials, conflicts, tz, changed_date=accepted_date)
@@ -72,6 +76,7 @@ def build_attendance_context(
         "names_text": format_truncated_list(names) if names else "",
         "has_declined": bool(attendees) and all(attendee.has_declined for attendee in attendees),
         "is_left_out": any(attendee.left_out and attendee.left_out.misses_all for attendee in attendees),
+        "reserves_time": any(participant.reserves_time for participant in participants),
         "is_own_decline": all(aggregate.has_declined(other) for other in participants if other in declined),
         "is_subscribed": email in aggregate.recipients or any(other.notification_email == email for other in declined),
     }

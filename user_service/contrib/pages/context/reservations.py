@@ -6,11 +6,12 @@ from typing import NamedTuple
 from zoneinfo import ZoneInfo
 
 from common.domain.intervals import clip, merge, subtract
-from common.domain.timezones import to_local
+from common.domain.timezones import to_epoch_minutes, to_local
 from common.web.formatting import format_date
 from user_service.contrib.meetings.formatting import format_truncated_list
 from user_service.contrib.meetings.models import EventAggregate, Participant, Slot
 from user_service.contrib.meetings.models.attendance import compute_reserved_time
+from user_service.contrib.meetings.models.reopening import get_former_decliners
 from user_service.contrib.meetings.permissions import Credentials
 from user_service.contrib.meetings.services.agenda import get_logged_in_user
 from user_service.contrib.meetings.services.reserved_time import get_user_reservations
@@ -20,7 +21,7 @@ from user_service.contrib.pages.paths import calendars_path
 
 
 class LeftOutNotice(NamedTuple):
-    """The upcoming dates that a poll has left a user out of. Unless she `can_attend`, she has to log in first."""
+    """The upcoming dates that a poll has left someone out of. Unless she `can_attend`, she has to log in first."""
 
     name: str
     dates: str
@@ -41,15 +42,17 @@ class ReservationNotice(NamedTuple):
 def build_left_out_notice(
     aggregate: EventAggregate, participant: Participant | None, credentials: Credentials, tz: ZoneInfo, now: datetime
 ) -> LeftOutNotice | None:
-    if participant is None or not (left_out := aggregate.left_out_for_owner(participant)):
+    is_absent = participant in aggregate.event.absent_records
+    if participant is None or (is_absent and participant not in get_former_decliners(aggregate).values()):
         return None
-    upcoming = [slot for slot in aggregate.event.upcoming_meetings(now) if slot in left_out.values()]
+    left_out = aggregate.event.meetings_by_date if is_absent else aggregate.left_out_for_owner(participant)
+    upcoming = [slot for slot in sorted(left_out.values()) if slot[1] > to_epoch_minutes(now)]
     if not upcoming:
         return None
     return LeftOutNotice(
         name=participant.name,
         dates=_format_dates(upcoming, get_schedule_timezone(aggregate.event, tz)),
-        misses_all=not aggregate.event_for_participant(participant).upcoming_meetings(now),
+        misses_all=is_absent or not aggregate.event_for_participant(participant).upcoming_meetings(now),
         can_attend=can_attend(participant, credentials),
     )
 

@@ -148,7 +148,7 @@ def _build_removal_confirmation(
         is_absent = aggregate.get_participant(name) is None
         if is_absent and aggregate.has_declined(participant):
             text = gettext("%(name)s has declined, and then can no longer undo that.") % {"name": name}
-        elif is_absent:
+        elif is_absent and event.is_booking:
             text = gettext("%(name)s is then no longer invited if the meeting moves.") % {"name": name}
         elif event.is_booking:
             text = gettext("%(name)s is free again then.") % {"name": name}

@@ -17,6 +17,7 @@ from common.domain.timezones import to_local
 from common.exceptions import InvalidRequest, flatten_errors
 from common.web.formatting import format_day, join_words
 from user_service.contrib.events.services.scheduling import (
+    build_rescheduled,
     get_moving_organizer,
     preview_forced_schedule,
     restore_date,
@@ -34,7 +35,8 @@ from user_service.contrib.meetings.formatting import (
 from user_service.contrib.meetings.models import Event, EventAggregate
 from user_service.contrib.meetings.models.change_rules import compute_dropped_meetings, keeps_upcoming_meetings
 from user_service.contrib.meetings.models.poll_needs import Needs
-from user_service.contrib.meetings.models.reopening import returns_when_reopened
+from user_service.contrib.meetings.models.reopening import get_former_decliners
+from user_service.contrib.meetings.permissions import Credentials
 from user_service.contrib.pages.authentication import get_credentials
 from user_service.contrib.pages.context.schedule import format_conflicts, format_dropped_meetings
 from user_service.contrib.pages.context.schedule_fields import get_typed_fields
@@ -177,7 +179,7 @@ class ScheduleView(ConfirmView):
             action=action,
             title=title,
             text=" ".join(sentences),
-            warning=_render_declined_warning(aggregate, is_reopening=not new_event.slot),
+            warning=_render_declined_warning(aggregate, new_event, get_credentials(self.request)),
             confirm_label=confirm_label,
             cancel_label=gettext("Keep it"),
             is_destructive=not new_event.slot,
@@ -205,15 +207,18 @@ def _format_forced_warning(forced: EventAggregate) -> str:
     return " ".join(sentences)
 
 
-def _render_declined_warning(aggregate: EventAggregate, *, is_reopening: bool) -> str:
-    names_by_return: dict[bool, list[str]] = {}
-    for declined in aggregate.absent_participants.values():
-        names_by_return.setdefault(is_reopening and returns_when_reopened(declined), []).append(declined.name)
-    if not names_by_return:
+def _render_declined_warning(old: EventAggregate, new_event: Event, credentials: Credentials) -> str:
+    if not old.absent_participants:
         return ""
-    groups = [(is_returning, join_words(names), len(names)) for is_returning, names in names_by_return.items()]
-    context = {"groups": groups, "is_reopening": is_reopening}
-    return render_to_string("user_service/event_declined_warning.html", context)
+    new = build_rescheduled(old, new_event.slot, new_event.series, credentials)
+    outcomes = dict.fromkeys(new.absent_participants, "declined")
+    outcomes.update(dict.fromkeys(get_former_decliners(new), "left out"))
+    names_by_outcome: dict[str, list[str]] = {}
+    for key, absent in old.absent_participants.items():
+        outcome = "returns" if new.get_participant(absent.name) else outcomes.get(key, "deleted")
+        names_by_outcome.setdefault(outcome, []).append(absent.name)
+    groups = [(outcome, join_words(names), len(names)) for outcome, names in names_by_outcome.items()]
+    return render_to_string("user_service/event_declined_warning.html", {"groups": groups})
 
 
 def _build_restore_confirmation(event: Event, day: date, busy_names: Sequence[str], tz: ZoneInfo) -> Confirmation:

@@ -7,14 +7,17 @@ After each step, these invariants hold:
    that they are left out of, and its queries do not list them as available then.
 2. Nobody is expected at two meetings at once, unless a caller forced it.
 3. A change that takes no busy person's time is not rejected, and a rejected change changes nothing.
-4. A decline holds while the meeting overlaps the declined time. A skipped week does not return unasked.
+4. A decline holds while the meeting overlaps the declined time. After that, a poll leaves the person out. A skipped
+   week does not return unasked.
 5. A change sends each person one email for each of their calendar entries that it changes, and no other. Someone who
    is left out of all dates gets one email. Someone who has unsubscribed gets none.
 6. All of this holds after `change_email`. After `delete_user`, no export, page or Redis key names the user.
 7. Whatever is done to a series is done to its moved dates. Each of them is a calendar entry of its own.
+8. No key takes marks from their owner.
 
 In the poll, Ben uses his week. Cleo has marked all hours but one, which overrules her calendars but not her meetings.
-Either the poll needs both, or a quorum of one. A user is left out of the dates of which it reserves nothing.
+The guest Dan has marked all hours. Reopening takes a declined time out of these marks.
+Either the poll needs both users, or a quorum of one. A user is left out of the dates of which it reserves nothing.
 
 The reference model decides who is expected when, and so checks 3, 4 and 7.
 """
@@ -58,12 +61,16 @@ MARKED = sorted({f"{day}.{hour:02}" for day in ("monday", "tuesday") for hour in
 
 
 def has_marked_hours(kind, name):
-    return (kind, name) == ("poll", "Cleo")
+    return kind == "poll" and name in ("Cleo", GUEST)
 
 
 def to_quarter(minute):
     """Return the quarter of the week, as marks have it."""
     return f"{local(minute):%A.%H}".lower(), minute % 60 // 15
+
+
+def to_quarters(slots):
+    return {to_quarter(minute) for slot in slots for minute in range(*slot, 15)}
 
 
 class MeetingMachine(RuleBasedStateMachine):
@@ -80,8 +87,9 @@ class MeetingMachine(RuleBasedStateMachine):
         self.sick = {name: set() for name in USERS}
         self.forced = set()  # the minutes at which a caller has booked someone anyway
         self.unreserved = {name: set() for name in USERS}  # minutes of the poll that it has not taken
-        self.added_marks = set()  # the quarters that *I can come* has marked for Cleo
-        self.told = {}  # for each user who is left out of all dates, the start of the meeting that they were told
+        self.unmarked = {"Cleo": {(UNMARKED, quarter) for quarter in range(4)}, GUEST: set()}
+        self.declined_quarters = {}  # of the poll, when each person last left it
+        self.told = {}  # for each person who is left out of all dates, the start of the meeting that they were told
         self.has_quorum = False
         self.renames = 0
 
@@ -129,14 +137,16 @@ class MeetingMachine(RuleBasedStateMachine):
         self.move_date(moved_period, destination, insists=True)
         self.move(kind, at, insists=False)
 
-    def has_unmarked_time(self, time):
-        return any(quarter[0] == UNMARKED and quarter not in self.added_marks for quarter in map(to_quarter, time))
+    def has_unmarked_time(self, name, time):
+        return not self.unmarked[name].isdisjoint(map(to_quarter, time))
 
     def is_unmarked(self, kind, name, slot):
-        return has_marked_hours(kind, name) and all(self.has_unmarked_time([minute]) for minute in range(*slot, 15))
+        return has_marked_hours(kind, name) and to_quarters([slot]) <= self.unmarked[name]
 
     def get_left_out(self, name):
-        """Return the upcoming meetings of the poll that a user has not declined, and of which nothing is reserved."""
+        """Return the upcoming meetings of the poll that someone has not declined, and that take place without them."""
+        if (model := self.meetings.get("poll")) and name in model.unasked:
+            return [model.slot(period) for period in model.upcoming]
         if name not in self.users or "poll" not in self.meetings:
             return []
         reserved = set().union(*self.get_reserved("poll", name))
@@ -166,11 +176,9 @@ class MeetingMachine(RuleBasedStateMachine):
 
     def build(self, kind, repeat, at, invited, buffer=0):
         def is_busy(name, time, buffer_time):
-            if name == GUEST:
-                return False
             others = self.get_other_meetings(kind, name) if name in self.users else set()
             if has_marked_hours(kind, name):
-                return self.has_unmarked_time(time) or bool(others & time)
+                return self.has_unmarked_time(name, time) or bool(others & time)
             appointments = self.sick[name] | others
             return bool(appointments & (time | buffer_time) or set().union(*self.blocked[name].values()) & time)
 
@@ -346,14 +354,15 @@ class MeetingMachine(RuleBasedStateMachine):
     @rule(repeat=repeats, at=times, insists=st.booleans())
     def reopen_and_schedule_the_poll(self, repeat, at, insists):
         old = self.meetings["poll"]
-        new = self.build("poll", repeat, at, old.invited - old.left)
+        new = self.build("poll", repeat, at, old.invited)
         if not (old.upcoming and new.upcoming):
-            return
-        if "Cleo" in old.left:  # her marks would return, which the model lacks: see test_reopening.py
             return
         self.office.call("DELETE", f"{self.paths['poll'].replace('event', 'events')}/slot", token=self.office.poll_key)
         self.expect("poll", old.cancel())
-        new = replace(new, unsubscribed=old.unsubscribed)
+        for name in old.left & self.unmarked.keys():
+            self.unmarked[name] |= self.declined_quarters[name]
+        weeks = old.left - self.unmarked.keys()
+        new = replace(new, unsubscribed=old.unsubscribed, left=weeks, unasked=weeks)
         if not self.put_slot(self.meetings["poll"], new, insists=insists):
             self.put_slot(self.meetings["poll"], new, insists=True)
 
@@ -458,6 +467,14 @@ class MeetingMachine(RuleBasedStateMachine):
             assert response.status_code == (409 if is_rejected else 200), response.text
             self.expect_poll(old, None if is_rejected else old, is_forced=False, named=[name])
 
+    @rule(name=st.sampled_from(["Ben", "Cleo"]))
+    def ask_for_a_new_link(self, name):
+        if name in self.users - self.meetings["poll"].left:
+            path = f"{self.paths['poll'].replace('event', 'events')}/people/{name}/key"
+            response = self.office.api_request("POST", path, self.office.poll_key)
+            assert response.status_code == (403 if has_marked_hours("poll", name) else 200)
+            self.check([])
+
     def force(self, model, conflicts):
         for period in set().union(*conflicts.values()):
             self.forced |= minutes(model.slot(period))
@@ -477,7 +494,10 @@ class MeetingMachine(RuleBasedStateMachine):
 
     @rule(kind=kinds_with_pages, name=attendees)
     def decline_or_undo(self, kind, name):
-        if old := self.get_link_holder(kind, name):
+        old = self.get_link_holder(kind, name)
+        if old and name in old.unasked:
+            self.say_i_can_come(name)
+        elif old:
             has_left = name in old.left
             new = replace(old, left=old.left ^ {name})
             expected = self.as_undo(old, name).decline_if_busy(new)
@@ -489,7 +509,7 @@ class MeetingMachine(RuleBasedStateMachine):
                 self.mark(name, [slot for slot in expected.slots(name) if self.is_unmarked(kind, name, slot)])
             self.expect(kind, expected, reports=True, before=before)
 
-    @rule(name=st.sampled_from(["Ben", "Cleo"]))
+    @rule(name=attendees)
     def say_i_can_come(self, name):
         model, left_out = self.get_link_holder("poll", name), self.get_left_out(name)
         if not (model and left_out):
@@ -497,15 +517,17 @@ class MeetingMachine(RuleBasedStateMachine):
         free = [slot for slot in left_out if not minutes(slot) & self.get_other_meetings("poll", name)]
         before = self.get_all_entries("poll")
         assert self.office.use_link(name, self.paths["poll"], attend=name).status_code == (200 if free else 409)
-        if free:
+        if free and name in self.users:
             self.unreserved[name].update(*map(minutes, left_out))
             self.unreserved[name].difference_update(*map(minutes, free))
+        if free:
             self.mark(name, left_out)
+            model = replace(model, left=model.left - {name}, unasked=model.unasked - {name})
         self.expect("poll", model, before=before)
 
     def mark(self, name, slots):
         if has_marked_hours("poll", name):
-            self.added_marks.update(to_quarter(minute) for slot in slots for minute in minutes(slot))
+            self.unmarked[name] -= to_quarters(slots)
 
     @rule(kind=kinds_with_pages, name=attendees, period=periods)
     def decline_or_accept_date(self, kind, name, period):
@@ -614,6 +636,8 @@ class MeetingMachine(RuleBasedStateMachine):
         before = {name: each for name, each in (before or self.get_all_entries(kind)).items() if name not in silent}
         for name in USERS if kind == "poll" else ():
             self.unreserved[name] &= set().union(*map(minutes, new.slots(name)))
+        if kind == "poll" and kind in self.meetings:
+            self.record_history(self.meetings[kind], new)
         self.meetings[kind], self.titles[kind] = new, title or self.titles[kind]
         recipients = Counter()
         for name, old_entries in before.items():
@@ -622,6 +646,9 @@ class MeetingMachine(RuleBasedStateMachine):
         if kind == "poll":
             recipients |= Counter(self.tell_left_out(before.keys()))
         self.check(recipients | Counter(["Ann"]) if reports else recipients)
+
+    def record_history(self, old, new):
+        self.declined_quarters |= dict.fromkeys(new.left - old.left, to_quarters(new.meetings))
 
     def tell_left_out(self, names):
         """Return who learns now that the poll takes place without them. A cancellation says that too."""
@@ -636,6 +663,9 @@ class MeetingMachine(RuleBasedStateMachine):
         model = self.get_upcoming("poll")
         names = (self.users & model.invited) - model.left if model else ()
         busy = office.query_poll(path, model.slot(model.upcoming[0])[0], model.meetings[-1][1]) if names else {}
+        for name in self.users & model.left if model else ():
+            assert name not in busy
+            assert office.read_left_out(name, path) == [local(start).date() for start, _ in self.get_left_out(name)]
         for name in names:
             left_out = self.get_left_out(name)
             assert office.read_left_out(name, path) == [local(start).date() for start, _ in left_out]
@@ -783,3 +813,35 @@ def test_invariants_hold_for_each_way_in_which_a_user_is_left_out(open_office):
     machine.decline_or_undo("poll", "Cleo")
     machine.decline_or_undo("poll", "Cleo")
     assert machine.get_left_out("Cleo") == []
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("repeat", [None, "weekly"])
+def test_invariants_hold_for_each_way_in_which_a_decline_of_a_poll_ends(open_office, repeat):
+    machine, names = MeetingMachine(open_office), ("Ben", "Cleo", GUEST)
+    poll = machine.build("poll", repeat, Time(1, 0, 60), names)
+    machine.office.put_slot(machine.paths["poll"], poll)
+    machine.expect("poll", poll)
+    machine.book_in_browser("fortnightly", Time(0, 180, 60), 0)
+    machine.ask_for_a_new_link("Cleo")
+
+    for name in names:
+        machine.decline_or_undo("poll", name)
+    machine.move("poll", Time(1, 15, 60), insists=False)
+    assert machine.meetings["poll"].unasked == set()
+    machine.move("poll", Time(0, 180, 60), insists=False)
+    assert machine.meetings["poll"].unasked == set(names)
+    machine.change_email("Ben")
+    for name in names:
+        machine.say_i_can_come(name)
+    machine.move("poll", Time(0, 60, 60), insists=True)
+    for name in names:
+        machine.say_i_can_come(name)
+
+    for name in names:
+        machine.decline_or_undo("poll", name)
+    machine.reopen_and_schedule_the_poll(repeat, Time(0, 60, 60), insists=False)
+    assert machine.meetings["poll"].unasked == {"Ben"}
+    machine.reopen_and_schedule_the_poll(repeat, Time(1, 60, 60), insists=False)
+    machine.say_i_can_come("Ben")
+    assert machine.meetings["poll"].left == set()
