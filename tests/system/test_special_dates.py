@@ -176,7 +176,7 @@ def test_every_command_works(day: Day, tmp_path: Path) -> None:
     token, event = re.findall(r'"id": "(\w+)"', day.run("user_service", *making))
     others = [
         ("seed_demo",),
-        ("create_user", "yan@example.org", "Yan", "--availability", "Mon-Fri 9-17"),
+        ("create_user", "yan@example.org", "Yan", "--timezone", "UTC", "--availability", "Mon-Fri 9-17"),
         ("update_user", "yan@example.org", "--timezone", "Asia/Tokyo"),
         ("set_override", "yan@example.org", *dates, "--hours", "off"),
         ("import_users", str(file)),
