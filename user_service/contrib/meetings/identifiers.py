@@ -5,6 +5,7 @@ import hashlib
 import re
 import secrets
 import unicodedata
+from collections import Counter
 from collections.abc import Collection
 
 # Crockford's base 32: no two of these characters look alike, so a link can be copied by hand.
@@ -15,6 +16,7 @@ KEY_LENGTH = 24  # characters: 120 bits
 BOOKING_ID_PREFIX = "B"  # of the ids of events that store an API booking
 NAME_MAX_LENGTH = 100
 _INVALID_NAMES = ("", ".", "..")  # a name is a path segment in the API
+_NUMBER_SUFFIX = re.compile(r" \(\d+\)$")
 
 # Unicode's Default_Ignorable_Code_Point characters, and characters that look like a space.
 _INVISIBLE = re.compile(
@@ -79,3 +81,10 @@ def choose_unique_name(user_name: str, taken_names: Collection[str]) -> str:
         suffix = f" ({number})"
         name = (base_name[: NAME_MAX_LENGTH - len(suffix)] + suffix).strip()
     return name
+
+
+def find_namesakes(names: Collection[str]) -> set[str]:
+    """Return the names that differ from another one only in the number of `choose_unique_name`."""
+    base_names = {name: _NUMBER_SUFFIX.sub("", name) for name in names}
+    counts = Counter(base_names.values())
+    return {name for name, base_name in base_names.items() if counts[base_name] > 1}

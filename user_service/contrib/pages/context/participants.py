@@ -11,10 +11,11 @@ from django.utils.translation import gettext
 from common.domain.timezones import to_local
 from common.web.formatting import format_day
 from user_service.contrib.meetings.formatting import format_truncated_list, get_upcoming_dates
+from user_service.contrib.meetings.identifiers import find_namesakes
 from user_service.contrib.meetings.models import Event, EventAggregate, Slot
 from user_service.contrib.meetings.models.attendance import compute_upcoming_left_out
 from user_service.contrib.meetings.models.change_rules import Conflicts
-from user_service.contrib.meetings.permissions import Credentials, get_verified_organizer
+from user_service.contrib.meetings.permissions import Credentials, get_verified_organizer, owns_email
 from user_service.contrib.meetings.services.availability import get_outdated_names
 
 
@@ -45,6 +46,7 @@ def build_participant_rows(
     """Return a row for each participant.
 
     Only that participant and the organizer see the dates that someone has declined, or is left out of.
+    The organizer also sees the emails of users who have the same name, as the API shows them to her.
     """
     event = aggregate.event
     outdated_names = get_outdated_names(aggregate, now)
@@ -52,6 +54,7 @@ def build_participant_rows(
     organizer = get_verified_organizer(aggregate)
     is_organizer = credentials.is_organizer(event)
     dates = [day for day in get_upcoming_dates(event, tz, now) if day.has_meeting] if event.series else []
+    namesakes = find_namesakes([*aggregate.participants, *aggregate.absent_participants]) if is_organizer else set()
 
     rows = []
     for normalized_name, participant in aggregate.participants.items():
@@ -67,6 +70,8 @@ def build_participant_rows(
         is_undelivered = participant.name in undelivered_names
 
         labels = []
+        if normalized_name in namesakes and participant.is_user and owns_email(participant):
+            labels.append(participant.email)
         if participant is organizer:
             labels.append(gettext("Organizer"))
         elif event.is_booking and not (declined_dates or conflict_label or is_undelivered or is_visiting_organizer):

@@ -465,3 +465,26 @@ def test_optional_attendee_who_is_busy_gets_no_invitation(organizer, guest, atte
     book(organizer, [ANN, BEN], optional_attendees=CLEO)
 
     assert sorted(message["To"] for message, _ in receive_emails()) == [ANN, BEN]
+
+
+def test_only_the_organizer_sees_the_emails_of_namesakes(
+    organizer: Client, guest: Client, attendees: Any, api_request: Any
+) -> None:
+    for email in (BEN, CLEO):
+        api_request("PATCH", f"/users/{email}", {"name": "Alex Kim"})
+    path = book(organizer, attendees)
+
+    def read_rows(browser: Client) -> dict[str, str]:
+        section = read_markup(browser.get(path)).partition('id="people"')[2]
+        return dict(re.findall(r'<bdi>([^<]*)</bdi></span> <span class="small">([^<]*)</span>', section))
+
+    assert read_rows(organizer) == {
+        "Ann": "Invited",
+        "Alex Kim": f"{BEN} · Invited",
+        "Alex Kim (2)": f"{CLEO} · Invited",
+    }
+    key = organizer.cookies["w2meet_event"].value
+    assert (
+        api_request("GET", f"{path.replace('event', 'events')}/people/Alex Kim (2)", None, key).json()["email"] == CLEO
+    )
+    assert not [email for email in attendees if email in guest.get(path).text]
