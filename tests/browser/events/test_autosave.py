@@ -8,7 +8,7 @@ import requests
 from playwright.sync_api import Locator, Page, Route, expect
 
 from tests.support.browsers.browser import SWITCH_TAB, TIMEZONE, OpenPage, get_center
-from tests.support.browsers.event_page import DAY, Event, hour_cell, open_heatmap, paint
+from tests.support.browsers.event_page import DAY, Event, hour_cell, open_heatmap, paint, save, stop_updates
 from tests.support.system.servers import System, eventually
 
 pytestmark = pytest.mark.extended
@@ -389,3 +389,23 @@ def test_organizer_who_enters_a_namesake_replaces_nobody(open_page: OpenPage, ev
     other_name.fill("Dora B.")
     paint(page, "13:00")
     assert (event.hours("Dora"), event.hours("Dora B.")) == (["10:00-11:00"], ["13:00-14:00"])
+
+
+@pytest.mark.parametrize("goes_on_by", ["button", "tap"])
+def test_tap_after_the_answer_was_removed_saves_nothing_until_the_visitor_goes_on(
+    page: Page, event: Event, goes_on_by: str
+) -> None:
+    stop_updates(page, event)
+    paint(page, "10:00", "11:00")
+    event.call("DELETE", "/people/Ben")
+
+    hour_cell(page, "12:00").click()
+
+    expect(state(page)).to_contain_text("This answer was removed meanwhile. Save it to answer again.")
+    assert event.participant_names == []
+    if goes_on_by == "button":
+        save(page)
+        assert event.hours("Ben") == ["10:00-13:00"]
+    else:
+        paint(page, "13:00")
+        assert event.hours("Ben") == ["10:00-14:00"]

@@ -70,6 +70,7 @@ class ResponseForm(SerializerForm):
     conflict_fields = dict.fromkeys([NameTaken, NameTakenByUser, NameTakenForOrganizer, LoginEnded], "name")
     offers_login = False  # after NameTakenByUser or LoginEnded
     has_lost_login = False  # after LoginEnded
+    has_lost_answer = False  # the answer that the form showed has been removed
     is_confirming_week = False  # otherwise, `confirmation_prompt` is about a new name
 
     def clean(self) -> None:

@@ -94,6 +94,7 @@ export class ResponseAutosave extends Autosave {
   /** Shows the server's notice if the name is taken, or if it is new: another person may be using this device. */
   handleRejected(page) {
     const message = super.handleRejected(page);
+    if (page.querySelector("#answer[data-removed]")) this.startOver();
     const index = [...page.querySelectorAll(NAME_NOTICES)].findIndex((notice) => !notice.hidden);
     if (index < 0) return message;
     const [notice, oldNotice] = [page, this.form].map((root) => root.querySelectorAll(NAME_NOTICES)[index]);
@@ -102,6 +103,13 @@ export class ResponseAutosave extends Autosave {
     oldNotice.replaceWith(notice);
     notice.scrollIntoView({ block: "nearest" });
     return null;
+  }
+
+  /** Makes all that the form shows a new answer, of which nothing is saved yet. */
+  startOver() {
+    this.form.elements.shown.value = this.savedNameField.value = "";
+    this.savedCells = readSavedCells(this.form);
+    this.hasSaved = false;
   }
 
   /** Shows what was saved elsewhere, from a newer copy of the form. Covers the grid if the poll has other days or hours. */
