@@ -42,6 +42,8 @@ from user_service.contrib.meetings.services.ownership import (
     NEW_KEY,
     Holder,
     change_answer,
+    check_can_own,
+    get_marking_user,
     get_responding_user,
     get_user_without_response,
     give_to_holder,
@@ -67,7 +69,8 @@ def save_response(event_id: str, name: str, response: ResponseInput, credentials
         EventClosed: The event accepts no more responses.
         TooManyParticipants: The event is full.
         ValidationError: An interval does not fit the days of the event.
-        UnknownUser, PermissionDenied: See `get_responding_user` and `is_locked`.
+        UnknownUser, PermissionDenied: See `get_responding_user`, `get_marking_user` and `is_locked`.
+        Conflict: See `check_can_own`.
         NotFree: The response has `if_free`, and the participant is not free at the scheduled time.
         PreconditionFailed, Throttled: See `Credentials`.
     """
@@ -171,6 +174,7 @@ def _save(
     credentials.check_rate_limit(RateLimit.UPDATE)
     now, random_key = timezone.now(), generate_key()
     week_user = get_responding_user(response.email, credentials) if response and response.email else None
+    owner = get_marking_user(response.owner_email, credentials.caller) if response and response.owner_email else None
     if_free = bool(response and response.if_free)
     count_once = cache(partial(credentials.check_rate_limit, RateLimit.CREATE))  # `edit` may be retried
 
@@ -178,6 +182,8 @@ def _save(
         existing = get_existing(aggregate)
         _check_precondition(aggregate, existing, credentials, now)
         poll = _get_open_poll(aggregate.event, credentials, now)
+        if owner:
+            check_can_own(aggregate, existing, owner)
         answer = build_answer(poll, existing, response, week_user) if response else None
         if existing:
             participant = change_answer(aggregate, existing, answer, holder, credentials)
@@ -190,7 +196,7 @@ def _save(
             participant = Participant(
                 name=name, key_digest=key_digests.of_key(random_key), responded_at=now, answer=answer
             )
-            participant = give_to_holder(aggregate.event, participant, holder, credentials)
+            participant = give_to_holder(aggregate.event, participant, Holder(owner) if owner else holder, credentials)
             participant = _with_former_subscription(aggregate, participant)
         if if_free and aggregate.event.series:
             raise build_field_error("if_free", SERIES_NOT_CHECKED_MESSAGE, "one_of")
@@ -202,7 +208,7 @@ def _save(
         old, new = update_and_reserve(event_id, edit, credentials)
 
     saved = new.participants[old.resolve_name(name)]
-    if saved.owner and (week_user or holder.user):  # only then can it have a new owner
+    if saved.owner and (week_user or owner or holder.user):  # only then can it have a new owner
         store.add_user_poll(saved.owner.id, new.event)
     is_created = len(new.participants) > len(old.participants)
     new_key = random_key if saved.key_digest == key_digests.of_key(random_key) else None

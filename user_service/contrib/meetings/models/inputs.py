@@ -88,6 +88,7 @@ class ResponseInput:
     Attributes:
         email: The user whose availability is the response.
         intervals: When a guest is available. They are checked against the days of the event.
+        owner_email: The user to whom `intervals` belong, instead of a guest.
         hours: When a guest is available, including the hours that are only possible `if_needed`.
         timezone: The time zone of `intervals` or `hours`. Defaults to that of the event.
         shown_hours: The hours of the event that a form showed, in `shown_timezone`. Defaults to the current ones.
@@ -96,6 +97,7 @@ class ResponseInput:
 
     email: str = ""
     intervals: Sequence[ResponseInterval] | None = None
+    owner_email: str = ""
     hours: Hours = field(default_factory=dict)
     if_needed: Hours = field(default_factory=dict)
     timezone: str = ""

@@ -61,12 +61,38 @@ def get_responding_user(email: str, credentials: Credentials) -> User:
     return user
 
 
+def get_marking_user(email: str, caller: Caller | None) -> User:
+    """Return the user who is to own marked hours. Raise PermissionDenied unless she is the caller."""
+    user = get_logged_in_user(caller)
+    if user is None or user.email != email:
+        raise PermissionDenied(
+            "Only a user's own token with the scope self can send `email` with `intervals`, which needs ACCESS=token. "
+            "Otherwise, send only one of them."
+        )
+    return user
+
+
+def check_can_own(aggregate: EventAggregate, participant: Participant | None, user: User) -> None:
+    """Raise Conflict unless the edited `participant` is this user, or there is none and she has no answer yet."""
+    if participant is None:
+        _check_has_no_answer(aggregate, user)
+    elif not participant.is_owned_by(user.email, user.id):
+        raise Conflict(f"The answer of {participant.name} is not yours. Remove it first, or choose another name.")
+
+
+def _check_has_no_answer(aggregate: EventAggregate, user: User) -> None:
+    if _has_answer(aggregate, user):
+        raise Conflict(gettext("Your account already has an answer in this poll. Remove that one first."))
+
+
+def _has_answer(aggregate: EventAggregate, user: User) -> bool:
+    return any(other.is_owned_by(user.email, user.id) for other in aggregate.participants.values())
+
+
 def get_user_without_response(aggregate: EventAggregate, caller: Caller | None) -> User | None:
     """Return the logged-in user, unless they own a response. A page shows each person only one."""
     user = get_logged_in_user(caller)
-    if user is None or any(other.is_owned_by(user.email, user.id) for other in aggregate.participants.values()):
-        return None
-    return user
+    return None if user is None or _has_answer(aggregate, user) else user
 
 
 def get_new_owner(
@@ -80,16 +106,15 @@ def get_new_owner(
     login = get_logged_in_user(caller)
     if login is None or (participant and participant.is_owned_by(login.email, login.id)):
         return None
-    owner = get_user_without_response(aggregate, caller)
     if week_email:
         is_claim = week_email == login.email
     elif participant:
         is_claim = claims and not participant.reserves_time
     else:
-        return owner
-    if is_claim and owner is None:
-        raise Conflict(gettext("Your account already has an answer in this poll. Remove that one first."))
-    return owner if is_claim else None
+        return None if _has_answer(aggregate, login) else login
+    if is_claim:
+        _check_has_no_answer(aggregate, login)
+    return login if is_claim else None
 
 
 def get_needed_login(participant: Participant | None, credentials: Credentials, *, is_for_other: bool) -> str:

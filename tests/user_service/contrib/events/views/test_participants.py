@@ -87,7 +87,6 @@ def test_invalid_name_is_rejected(api_request: Any, lunch: Any, name: str, code:
     ("body", "expected"),
     [
         ({}, ("", "one_of")),
-        ({"intervals": [], "email": "ann@example.org"}, ("", "one_of")),
         ({"intervals": [{"day": "monday", "start": "12:00", "end": "13:00"}]}, ("intervals[0].day", "unknown")),
         ({"intervals": [{"start": "12:00", "end": "13:00"}]}, ("intervals[0].date", "one_of")),
         ({"intervals": [TUESDAY_NOON | {"end": "12:00"}]}, ("intervals[0].end", "invalid_interval")),

@@ -5,6 +5,7 @@ from dataclasses import replace
 import pytest
 
 from tests.support.access.tokens import ANN, BOB
+from tests.support.api.problems import assert_problem
 from tests.support.pages.login import SAME_ORIGIN, log_in, submit_form
 from tests.support.pages.page_polls import BEN, Poll, open_browser, press, read_text, save
 from tests.support.pages.parsing import read_form
@@ -45,6 +46,59 @@ def can_read(api_request, poll):
 def get_owner(poll, name="Dora"):
     owner = poll.stored.get_participant(name).owner
     return owner and owner.email
+
+
+HER_HOURS = HOURS | {"email": DORA, "timezone": "UTC"}
+
+
+@pytest.fixture
+def put(api_request, poll):
+    return lambda secret, body, name="Dora": api_request("PUT", f"/events/{poll.id}/people/{name}", secret, body)
+
+
+def test_intervals_with_her_email_and_token_are_hers_and_reserve_her_time(api_request, poll, put, dora):
+    created = put(dora, HER_HOURS)
+    repeated = put(dora, HER_HOURS)
+    poll.schedule()
+
+    assert (created.status_code, "key" in created.json(), repeated["ETag"]) == (201, False, created["ETag"])
+    busy = api_request("GET", f"/users/{DORA}/busy?start=2030-01-07&end=2030-01-08", dora).json()["busy"]
+    assert [interval["start"] for interval in busy] == ["2030-01-07T09:00:00Z"]
+    assert "Lunch" in open_browser(token=dora).get("/start").text.partition('id="upcoming"')[2]
+
+
+def test_intervals_without_her_email_are_a_guests(poll, put, dora):
+    assert "key" in put(dora, HOURS).json()
+    assert get_owner(poll) is None
+
+
+def test_intervals_with_her_email_replace_her_week(poll, put, dora):
+    put(dora, {"email": DORA})
+
+    assert put(dora, HER_HOURS | {"name": "Dora M."}).json()["intervals"][0]["end"] == "10:00"
+    assert get_owner(poll, "Dora M.") == DORA
+
+
+def test_nobody_else_can_send_intervals_with_her_email(poll, put, dora, ann, root, create_token):
+    before = poll.stored
+
+    for secret in (None, poll.key, ann, root, create_token(DORA, Scope.FREEBUSY)):
+        assert_problem(put(secret, HER_HOURS), 403, "Only a user's own token")
+    assert poll.stored == before
+
+
+def test_intervals_with_her_email_give_her_no_second_answer(poll, put, dora):
+    put(dora, HER_HOURS)
+
+    assert_problem(put(dora, HER_HOURS, "Eve"), 409, "Your account already has an answer")
+
+
+def test_intervals_with_the_organizers_email_do_not_replace_the_answer_of_a_guest(poll, put, ann):
+    put(None, HOURS, "Eve")
+    before = poll.stored
+
+    assert_problem(put(ann, {"intervals": [], "email": ANN}, "Eve"), 409, "The answer of Eve is not yours.")
+    assert poll.stored == before
 
 
 def test_another_name_is_confirmed_once_and_is_hers(poll, laptop, dora):
