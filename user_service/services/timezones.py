@@ -6,7 +6,9 @@ from itertools import batched, chain
 
 from rest_framework.exceptions import ValidationError
 
-from common.domain.timezones import DEFAULT_TIMEZONE, has_same_current_rule
+from common.clock import current_minute
+from common.domain.shared_timezones import timezones_agree
+from common.domain.timezones import DEFAULT_TIMEZONE
 from user_service.models import User, decode_user
 from user_service.store import users
 
@@ -38,5 +40,6 @@ def validate_default_timezone(emails: Iterable[str]) -> None:
 def _find_usual_timezone() -> str | None:
     """Return the most frequent other time zone if most of the first users are not in UTC, and otherwise None."""
     counts = Counter(user.timezone for user in users.get_page("", _SAMPLE_SIZE) if not counts_as_new(user))
-    others = Counter({name: n for name, n in counts.items() if not has_same_current_rule(name, DEFAULT_TIMEZONE)})
+    now = current_minute()
+    others = Counter({name: n for name, n in counts.items() if not timezones_agree(name, DEFAULT_TIMEZONE, now)})
     return others.most_common(1)[0][0] if others.total() > counts.total() / 2 else None

@@ -114,6 +114,16 @@ def test_time_zone_defaults_to_the_one_that_all_attendees_share(store_user: Stor
     assert (mixed["timezone"], mixed["start"]) == ("UTC", "2026-11-23T00:00:00+00:00")
 
 
+def test_dates_are_local_for_cities_whose_clocks_agree(store_user, common):
+    zones = {"ann": "Australia/Sydney", "bob": "Australia/Melbourne", "cyd": "Australia/Sydney"}
+    team = [store_user(name, "tuesday 09-11", "wednesday 09-10", timezone=zone) for name, zone in zones.items()]
+
+    result = common(*team, start="2030-01-08", end="2030-01-09")
+
+    assert result["timezone"] == "Australia/Sydney"
+    assert [(each["start"], each["minutes"]) for each in result["common"]] == [("2030-01-08T09:00:00+11:00", 120)]
+
+
 def test_window_may_be_valid_in_the_shared_time_zone_alone(store_user: StoreUser, common: SendQuery) -> None:
     kim = store_user("kim", "monday 00-24", timezone="Pacific/Auckland")
     ann = store_user("ann", "monday 00-24")

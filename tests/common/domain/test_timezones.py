@@ -4,6 +4,7 @@ import importlib.resources
 import re
 import struct
 import zoneinfo
+from collections import defaultdict
 from datetime import UTC, datetime, timedelta
 from functools import cache
 from itertools import pairwise
@@ -11,7 +12,11 @@ from typing import NamedTuple
 
 import pytest
 
+from common.clock import current_minute
 from common.domain import timezones
+from common.domain.intervals import get_utc_offsets
+from common.domain.shared_timezones import find_shared_timezone, get_future_offsets
+from common.domain.window import END_OF_LAST_YEAR
 
 DAY_SECONDS = 24 * 3600
 RULE = re.compile(r"[^,]+,M(\d+)\.[1-5]\.[0-6][^,]*,M(\d+)\.[1-5]\.[0-6][^,]*")
@@ -244,12 +249,36 @@ def test_no_rule_changes_the_offset_within_a_day_of_the_last_change() -> None:
         (["Europe/Jersey", "Europe/London"], "Europe/London"),
         (["Europe/Stockholm", "Europe/Berlin", "Europe/Copenhagen", "Europe/Stockholm"], "Europe/Stockholm"),
         (["GMT", "Etc/UTC", "UTC"], "UTC"),
-        (["Europe/Berlin", "Europe/Paris"], None),  # their rules differed in the past
+        (["Europe/Vienna", "Europe/Berlin", "Europe/Vienna"], "Europe/Vienna"),  # their rules differed in the past
+        (["Australia/Sydney", "Australia/Melbourne"], "Australia/Melbourne"),
+        (["Europe/London", "Europe/Lisbon", "Europe/Dublin"], "Europe/Dublin"),  # their files spell one rule three ways
+        (["America/New_York", "America/Havana"], None),  # their clocks change at different hours
+        (["Africa/Casablanca", "Africa/Lagos"], None),
+        (["Europe/Berlin", "No/Such_Zone"], None),
         (["Europe/London", "UTC"], None),
         (["Etc/GMT+1", "Etc/GMT-1"], None),
         (["Asia/Calcutta", "Asia/Kolkata", "UTC"], None),
     ],
 )
-def test_names_share_a_time_zone_if_their_rules_are_the_same(names, shared):
-    assert timezones.find_shared_timezone(names) == timezones.find_shared_timezone(reversed(names)) == shared
-    assert timezones.is_same_timezone(names[0], names[-1]) == bool(shared)
+def test_names_share_a_time_zone_if_their_clocks_agree_from_now_on(names, shared):
+    now = timezones.to_epoch_minutes(datetime(2025, 1, 1, tzinfo=UTC))
+
+    assert find_shared_timezone(names, now) == find_shared_timezone(reversed(names), now) == shared
+
+
+def test_zones_agree_only_after_their_last_difference():
+    """Mexico City had DST until October 2022."""
+    names = ["America/Mexico_City", "America/Costa_Rica"]
+    before, after = (timezones.to_epoch_minutes(datetime(2022, month, 1, tzinfo=UTC)) for month in (2, 12))
+
+    assert (find_shared_timezone(names, before), find_shared_timezone(names, after)) == (None, "America/Costa_Rica")
+
+
+@pytest.mark.long
+def test_zones_that_agree_do_so_until_the_last_year_of_any_window():
+    now = current_minute()
+    futures = defaultdict(set)
+    for name in timezones.find_distinct_timezones(timezones.get_timezone_names()):
+        futures[get_future_offsets(name, now)].add(get_utc_offsets(timezones.get_timezone(name), now, END_OF_LAST_YEAR))
+
+    assert {len(offsets) for offsets in futures.values()} == {1}

@@ -4,7 +4,9 @@ import re
 from functools import cache, lru_cache
 
 from common.api.emails import is_valid_email, parse_email
+from common.clock import current_minute
 from common.domain import timezones
+from common.domain.shared_timezones import timezones_agree
 from user_service.contrib.bulk.models import ColumnChoices
 from user_service.contrib.bulk.readers.tables.columns import Column
 from user_service.contrib.bulk.readers.values import can_parse, extract_emails, is_usual
@@ -44,7 +46,7 @@ def _holds_other_cities(column: Column, listed: Column | None, emails: list[Colu
     if len(zones) < 2 and not is_usual(cell in zones for cell in column.values):
         return False
     default = choices.default_timezone or timezones.DEFAULT_TIMEZONE
-    elsewhere = {city for city, zone in zones.items() if not timezones.has_same_current_rule(zone, default)}
+    elsewhere = {city for city, zone in zones.items() if not timezones_agree(zone, default, current_minute())}
     rows = [row for row in column.sample if row[column.index] in elsewhere and not (listed and row[listed.index])]
     addresses = [address for row in rows for address in extract_emails(row[email.index] for email in emails)[:1]]
     parsed = {parse_email(address) for address in addresses if is_valid_email(address)}
