@@ -275,6 +275,7 @@ def test_zones_agree_only_after_their_last_difference():
 
 
 @pytest.mark.long
+@pytest.mark.extended
 def test_zones_that_agree_do_so_until_the_last_year_of_any_window():
     now = current_minute()
     futures = defaultdict(set)
