@@ -109,6 +109,11 @@ class User:
         stored = self.sync_status
         return CalendarSyncStatus(as_of=stored.get("as_of"), is_unread=stored.get("is_unread", False)).has_calendar
 
+    @property
+    def has_timezone(self) -> bool:
+        """Whether someone has chosen `timezone`. The default counts only once a week is saved in it."""
+        return self.has_week or self.timezone != timezones.DEFAULT_TIMEZONE
+
     def to_json(self) -> dict[str, Any]:
         """Return the fields that an export contains. Times are RFC 3339 in UTC."""
         data: dict[str, Any] = {

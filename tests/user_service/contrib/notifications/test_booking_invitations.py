@@ -278,6 +278,20 @@ def test_only_invitees_who_are_not_users_read_the_time_zone_of_the_booking(
     assert re.search(rf"Mon 7 Jan, {start} .* \({timezone}\)", eves_text)
 
 
+@pytest.mark.parametrize("series", [{}, {"repeat": "weekly", "until": "2030-01-07"}], ids=["single", "series"])
+def test_attendee_without_a_week_reads_the_time_zone_of_the_booking(
+    api_request: Any, create_user: Any, book: Any, receive_emails: Any, series: Any
+) -> None:
+    create_user(EVE)
+    api_request("PUT", f"/users/{EVE}/overrides/2030-01-07", {"row": 24 * [1]})
+    assert book("one", hour(10), EVE, ANN, timezone="Asia/Tokyo", invite=[ANN, EVE], **series).status_code == 201
+
+    (_, anns_text), (_, eves_text) = receive_emails()
+
+    assert re.search(r"Mon 7 Jan, 10:00 .* \(UTC\)", anns_text)  # she has saved a week in UTC
+    assert re.search(r"Mon 7 Jan, 19:00 .* \(Asia/Tokyo\)", eves_text)
+
+
 @pytest.mark.parametrize("is_deleted", [True, False])
 @pytest.mark.parametrize("booking", [hour(10), FIRST | SEMINAR], ids=["single", "series"])
 def test_cancellation_has_the_language_of_a_login_since_the_invitation(

@@ -3,6 +3,7 @@
 from collections.abc import Collection, Mapping
 from dataclasses import replace
 from datetime import date
+from itertools import chain
 from typing import NamedTuple
 
 from django.utils import timezone
@@ -55,8 +56,19 @@ def with_reserved_users(old: EventAggregate, new: EventAggregate) -> EventAggreg
     return replace(new, participants={**new.participants, **participants})
 
 
-def get_account_timezones(aggregate: EventAggregate, addresses: Collection[str]) -> dict[str, str]:
-    return {address: user.timezone for address, user in get_accounts(aggregate, addresses).items()}
+def get_recipient_timezone(aggregate: EventAggregate, email: str, accounts: Mapping[str, User] | None = None) -> str:
+    """Return the time zone of the recipient's account, else of their answer to a poll, or "" if they have neither.
+
+    `accounts` is the result of `get_accounts`, if the caller has it.
+    """
+    account = (get_accounts(aggregate, [email]) if accounts is None else accounts).get(email)
+    if account and account.has_timezone:
+        return account.timezone
+    if not aggregate.event.rules.takes_responses:  # a booking has only a copy of the account's
+        return ""
+    everyone = (*aggregate.participants.values(), *aggregate.absent_participants.values())
+    own = chain(get_participants(aggregate, email).values(), (each for each in everyone if each.is_addressed_as(email)))
+    return next((participant.answer.timezone for participant in own), "")
 
 
 def with_account_languages(languages: Mapping[str, str], accounts: Mapping[str, User]) -> dict[str, str]:

@@ -12,7 +12,7 @@ from user_service.contrib.meetings.models import EventAggregate
 from user_service.contrib.meetings.models.reopening import get_former_decliners
 from user_service.contrib.meetings.permissions import Credentials
 from user_service.contrib.meetings.services.rsvp import can_attend, get_attendee_conflicts
-from user_service.contrib.notifications.services.recipients import get_account_timezones
+from user_service.contrib.notifications.services.recipients import get_recipient_timezone
 from user_service.contrib.pages.context.dates import DateList, build_date_list
 from user_service.contrib.pages.context.reservations import (
     LeftOutNotice,
@@ -45,8 +45,7 @@ def build_attendance_context(
     declined = list(aggregate.absent_participants.values())
     credentials = Credentials(notification_email=email)
     participants = list(filter(credentials.is_participant, [*aggregate.participants.values(), *declined]))
-    response_timezone = participants[0].answer.timezone if participants else event.timezone
-    timezone_name = get_account_timezones(aggregate, [email]).get(email, response_timezone)
+    timezone_name = get_recipient_timezone(aggregate, email) or event.timezone
 
     attendees, now = [], timezone.now()
     if event.upcoming_meetings(now):

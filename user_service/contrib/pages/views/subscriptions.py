@@ -20,7 +20,7 @@ from user_service.contrib.meetings.models import MAX_PARTICIPANTS, EventAggregat
 from user_service.contrib.meetings.permissions import Credentials, RateLimit
 from user_service.contrib.notifications import tokens
 from user_service.contrib.notifications.services import subscriptions
-from user_service.contrib.notifications.services.recipients import get_account_timezones
+from user_service.contrib.notifications.services.recipients import get_recipient_timezone
 from user_service.contrib.notifications.store import MAX_OPT_INS_PER_DAY
 from user_service.contrib.pages import authentication, cookies
 from user_service.contrib.pages.context.summary import build_summary
@@ -44,7 +44,7 @@ class SubscriptionView(ConfirmView):
     recipient = ""  # the address to which the request's link was sent
 
     def build_summary(self, aggregate: EventAggregate) -> MeetingSummary:
-        timezone_name = self.recipient and get_account_timezones(aggregate, [self.recipient]).get(self.recipient)
+        timezone_name = self.recipient and get_recipient_timezone(aggregate, self.recipient)
         return build_summary(aggregate, timezone_name) if timezone_name else super().build_summary(aggregate)
 
     def get(self, request: HttpRequest, event_id: str, **kwargs: Any) -> HttpResponse:

@@ -191,7 +191,7 @@ class WeekForm(WeekHoursForm):
                 "shown_sharing": " ".join([sharing.rule, *sharing.emails]),
             }
         )
-        if not user.has_week and user.timezone == timezones.DEFAULT_TIMEZONE:
+        if not user.has_timezone:
             # An administrator has created the user. Offer the browser's time zone before any hours are selected.
             form.fields["timezone"].widget.attrs["data-own-zone"] = True
         return form

@@ -90,6 +90,24 @@ def test_reserved_user_is_invited_in_her_time_zone_and_can_decline(poll, take_em
     assert list(poll.stored.absent_participants) == ["dora"]
 
 
+@pytest.mark.parametrize("is_left_out", [False, True])
+def test_user_without_a_week_reads_the_time_zone_of_her_answer(
+    api_request, ann, create_user, create_token, take_emails, is_left_out
+):
+    create_user(DORA, name="Dora")
+    poll = Poll(api_request, ann)
+    hour = "19" if is_left_out else "18"
+    save(open_browser(token=create_token(DORA)), poll.path, free=f"2030-01-07.{hour}", timezone="Asia/Tokyo")
+
+    poll.schedule_anyway(start="2030-01-07T09:00:00Z", end="2030-01-07T10:00:00Z")
+
+    [email] = take_emails()
+    assert ("without you" in email["Subject"]) == is_left_out
+    link = get_link(email)
+    texts = [get_text(email), read_text(open_browser().get(link)), read_text(open_browser().post(link))]
+    assert ["Tokyo" in text and "18:00" in text for text in texts] == [True, True, True]
+
+
 def test_invitation_has_the_language_in_which_she_has_responded(api_request, ann, dora, take_emails):
     poll, browser = Poll(api_request, ann), open_browser(token=dora)
     browser.defaults["HTTP_ACCEPT_LANGUAGE"] = "de"

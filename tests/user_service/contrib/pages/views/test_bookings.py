@@ -467,6 +467,17 @@ def test_optional_attendee_who_is_busy_gets_no_invitation(organizer, guest, atte
     assert sorted(message["To"] for message, _ in receive_emails()) == [ANN, BEN]
 
 
+def test_attendee_without_a_week_is_invited_in_the_time_zone_of_the_meeting(
+    organizer: Client, attendees: Any, create_user: Any, api_request: Any, receive_emails: Any
+) -> None:
+    create_user("dora@example.org")
+    api_request("PUT", "/users/dora@example.org/overrides/2030-01-07", {"row": 24 * [1]})
+
+    book(organizer, [ANN, "dora@example.org"])
+
+    assert ["10:00 to 11:00 (Europe/Berlin)" in text for _, text in receive_emails()] == [True, True]
+
+
 def test_only_the_organizer_sees_the_emails_of_namesakes(
     organizer: Client, guest: Client, attendees: Any, api_request: Any
 ) -> None:
