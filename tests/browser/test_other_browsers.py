@@ -145,7 +145,7 @@ def test_tab_of_a_removed_participant_never_switches_to_another(open_visitor: Op
         ann.wait_for(text("Not Carl?"))
         ann.click(button("I’m Ann"))
         ann.click(button("Remove my answer"))
-        ann.wait_for(text("Your answer is deleted"))
+        ann.wait_for(text("Your answer will be deleted"))
         ann.click(button("Remove my answer"))
         ann.click(button("I’m Carl"))
         ann.wait_for(text("Not Carl?"))

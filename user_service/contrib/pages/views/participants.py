@@ -141,7 +141,7 @@ def _build_removal_confirmation(
         text = gettext("The organizer will see that %(name)s can’t come. You can undo this later.") % {"name": name}
     elif participant is credentials.get_own_participant(aggregate):
         title = confirm_label = gettext("Remove my answer")
-        text = gettext("Your answer is deleted, and can’t be brought back.")
+        text = gettext("Your answer will be deleted, and can’t be brought back.")
     else:
         title = gettext("Remove %(name)s?") % {"name": name}
         confirm_label = gettext("Remove %(name)s") % {"name": name}
@@ -153,7 +153,7 @@ def _build_removal_confirmation(
         elif event.is_booking:
             text = gettext("%(name)s is free again then.") % {"name": name}
         else:
-            text = gettext("The answer of %(name)s is deleted, and can’t be brought back.") % {"name": name}
+            text = gettext("The answer of %(name)s will be deleted, and can’t be brought back.") % {"name": name}
     return Confirmation(
         action="remove",
         title=title,

@@ -251,7 +251,7 @@ def test_withdrawal_from_a_scheduled_event_is_shown_to_the_organizer(organizer: 
         prompt = browser.post(f"{path}/people", read_form(browser.get(path)) | {"remove": "Ben"})
         assert f"<h1>{title}</h1>" in prompt.text
         assert "<bdi>Lunch</bdi>" in prompt.text
-        assert ("The organizer will see" if browser is guest else "The answer of Ben is deleted") in prompt.text
+        assert ("The organizer will see" if browser is guest else "The answer of Ben will be deleted") in prompt.text
     confirm(guest, f"{path}/people", remove="Ben")
 
     assert "<b>Can’t come any more:</b> Ben" in fetch_page(organizer, path)

@@ -24,7 +24,7 @@ def test_response_is_deleted_after_the_meeting(api_request, ann, time_machine):
 
     for browser in (open_browser(BEN), open_browser(poll.key)):
         confirmation = press(browser, browser.get(poll.path), "Remove my answer")
-        assert "Your answer is deleted, and can’t be brought back." in read_text(confirmation)
+        assert "Your answer will be deleted, and can’t be brought back." in read_text(confirmation)
         press(browser, confirmation, "Remove my answer")
 
     assert list(poll.stored.participants) == ["cleo"]
