@@ -188,6 +188,7 @@ def reschedule(
     it. An optional attendee who was only busy does so at any new time. A moved date keeps its time, and so stays
     declined, even if that becomes its regular time. A poll invites nobody again: see `end_declines`.
     """
+    event = _with_former_slot(old.event, event, now)
     if not (old.event.slot and event.slot):
         return reopen(old, event)
 
@@ -345,6 +346,8 @@ def change_timezone(aggregate: EventAggregate, old: Event) -> EventAggregate:
     localize = partial(old.localize_slot, timezone=aggregate.event.timezone)
     past_schedules = tuple(past._replace(slots=tuple(map(localize, past.slots))) for past in old.past_schedules)
     event = replace(aggregate.event, slot=old.slot and localize(old.slot), past_schedules=past_schedules)
+    if event.poll and (former_slot := event.poll.former_slot):
+        event = replace(event, origin=replace(event.poll, former_slot=localize(former_slot)))
     aggregate = aggregate.with_event(event)
     if not (event.slot and event.series):
         return aggregate
@@ -441,6 +444,14 @@ def withdraw_from_date(old: EventAggregate, name: str, day: date) -> EventAggreg
 def accept_date(old: EventAggregate, participant: Participant, day: date) -> EventAggregate:
     """Undo `decline_date`."""
     return _with_absences(old, participant, set(participant.absences) - {day})
+
+
+def _with_former_slot(old: Event, new: Event, now: datetime) -> Event:
+    """Note the meeting that a poll loses if `new` keeps none of its starts. One that is over is no loss."""
+    old_starts = {start for start, _ in old.meetings}
+    if not (new.poll and old_starts and old_starts.isdisjoint(start for start, _ in new.meetings)):
+        return new
+    return replace(new, origin=replace(new.poll, former_slot=next(iter(old.upcoming_meetings(now)), None)))
 
 
 def _was_only_busy(aggregate: EventAggregate, absent: Participant) -> bool:

@@ -60,6 +60,7 @@ class Poll(_Origin):
         other_hours: The start and end of days that differ from `start` and `end`.
         closes_at: When it stops accepting responses, in minutes since the epoch.
         required_names: The normalized names of the required participants. If it is empty, all count equally.
+        former_slot: The meeting that was next when the scheduled time was last canceled or replaced.
     """
 
     rules: ClassVar[Rules] = Rules(
@@ -81,6 +82,7 @@ class Poll(_Origin):
     min_attendees: int | None = None
     closes_at: int | None = None
     required_names: tuple[str, ...] = ()
+    former_slot: Slot | None = None
 
     @property
     def is_all_day(self) -> bool:

@@ -68,6 +68,7 @@ EVENT_KEYS = {
     "needed": "needed_attendee_count",
     "metadata": "metadata",
     "former_emails": "former_emails",
+    "former_slot": "former_slot",
 }
 _LOCAL_TIMES_KEY = "local"
 _MOVED_DATES_KEY = "moved_to"
@@ -114,7 +115,7 @@ def decode_event(event_id: str, raw: bytes) -> Event:
     """Return the event with the times that it has under the time zone rules in use."""
     data = orjson.loads(raw)
     values = {attribute: data.pop(key) for key, attribute in EVENT_KEYS.items() if key in data}
-    for attribute in ("weekdays", "required_names", "scheduled_user_ids", "withdrawn_names", "slot"):
+    for attribute in ("weekdays", "required_names", "scheduled_user_ids", "withdrawn_names", "slot", "former_slot"):
         if attribute in values:
             values[attribute] = tuple(values[attribute])
     values["created_at"] = datetime.fromisoformat(values["created_at"])

@@ -14,6 +14,7 @@ After each step, these invariants hold:
 6. All of this holds after `change_email`. After `delete_user`, no export, page or Redis key names the user.
 7. Whatever is done to a series is done to its moved dates. Each of them is a calendar entry of its own.
 8. No key takes marks from their owner.
+9. The poll's page says that its time was canceled, or which time it had before.
 
 In the poll, Ben uses his week. Cleo has marked all hours but one, which overrules her calendars but not her meetings.
 The guest Dan has marked all hours. Reopening takes a declined time out of these marks.
@@ -22,12 +23,14 @@ Either the poll needs both users, or a quorum of one. A user is left out of the 
 The reference model decides who is expected when, and so checks 3, 4 and 7.
 """
 
+import re
 from collections import Counter
 from dataclasses import replace
 from itertools import combinations
 
 import django_redis
 import pytest
+from django.test import Client
 from hypothesis import settings
 from hypothesis import strategies as st
 from hypothesis.stateful import RuleBasedStateMachine, initialize, precondition, rule, run_state_machine_as_test
@@ -48,6 +51,7 @@ from tests.support.meetings.meeting_model import (
     times,
 )
 from tests.support.meetings.office import GUEST, USERS, local
+from tests.support.pages.page_polls import read_text
 from tests.support.store.redis_data import find_keys_containing
 from tests.support.system import commands
 
@@ -89,6 +93,7 @@ class MeetingMachine(RuleBasedStateMachine):
         self.unreserved = {name: set() for name in USERS}  # minutes of the poll that it has not taken
         self.unmarked = {"Cleo": {(UNMARKED, quarter) for quarter in range(4)}, GUEST: set()}
         self.declined_quarters = {}  # of the poll, when each person last left it
+        self.former_slot = None  # of the poll
         self.told = {}  # for each person who is left out of all dates, the start of the meeting that they were told
         self.has_quorum = False
         self.renames = 0
@@ -649,6 +654,8 @@ class MeetingMachine(RuleBasedStateMachine):
 
     def record_history(self, old, new):
         self.declined_quarters |= dict.fromkeys(new.left - old.left, to_quarters(new.meetings))
+        if old.meetings and dict(old.meetings).keys().isdisjoint(dict(new.meetings)):
+            self.former_slot = old.slot(old.upcoming[0])
 
     def tell_left_out(self, names):
         """Return who learns now that the poll takes place without them. A cancellation says that too."""
@@ -675,12 +682,22 @@ class MeetingMachine(RuleBasedStateMachine):
                 is_free = not model.is_busy(name, minutes(slot), set())
                 assert is_available == (is_free and slot not in left_out)
 
+    def check_former_time(self):
+        model, slot = self.meetings["poll"], self.former_slot
+        page = read_text(Client().get(self.paths["poll"], headers={"Accept-Language": "en-GB"}))
+        is_shown = slot and slot[0] not in dict(model.meetings) and slot[1] > self.office.now
+        expected = [(f"{local(slot[0]):%a %-d %b}", f"{local(slot[0]):%H:%M}")] if is_shown else []
+        assert re.findall(r"Previously: (\w+ \d+ \w+).*?(\d\d:\d\d)", page) == expected
+        assert ("The scheduled time was canceled." in page) == (not model.meetings)
+
     def check(self, recipients):
         office = self.office
         assert Counter(email.name for email in office.receive()) == Counter(recipients)
         if self.get_upcoming("page"):
             assert office.read_file(self.paths["page"]) == self.get_expected("page", "Ann")
         self.check_poll()
+        if "poll" in self.meetings:
+            self.check_former_time()
         for name in [*self.users, GUEST]:
             silent_kinds = [kind for kind, model in self.meetings.items() if name in model.unsubscribed]
             expected = {kind: self.get_expected(kind, name) for kind in self.titles}

@@ -53,13 +53,6 @@ function replaceSection(newSection) {
   (newSection.contains(focused) ? focused : sameLink)?.focus({ preventScroll: true });
 }
 
-/** Says that the scheduled time is gone, and offers the grid if this page has none. Call it before replacing the outcome. */
-function reportReopening(newPage) {
-  const isScheduled = (page) => Boolean(page.querySelector("#outcome .agreed"));
-  if (isScheduled(document) !== isScheduled(newPage)) document.getElementById("canceled").hidden = isScheduled(newPage);
-  document.getElementById("reopened").hidden = Boolean(autosave) || !newPage.getElementById("answer");
-}
-
 /** Shows the page which says that the event was canceled or deleted. */
 async function showEnd() {
   const newPage = await fetchPage({}, 404).catch(() => null);
@@ -91,7 +84,7 @@ async function refresh() {
   const sections = getLiveSections().filter((old) => hasNews(old) && !isInUse(old)).map(getNewSection);
   const getGridTop = () => document.querySelector("[data-painter]")?.getBoundingClientRect().top ?? 0;
   const previousGridTop = getGridTop();
-  reportReopening(newPage);
+  document.getElementById("reopened").hidden = Boolean(autosave) || !newPage.getElementById("answer"); // offers the grid
   for (const section of sections) {
     const html = getComparableHtml(section);
     if (html !== servedHtmlById.get(section.id)) replaceSection(section);
