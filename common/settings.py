@@ -188,3 +188,6 @@ if is_enabled("pages"):
     from common.contrib.pages.settings import *
 
     INSTALLED_APPS += ["common.contrib.pages"]
+
+if is_enabled("bookings"):
+    PAGES["bookings"] = ("user-service", "/bookings")

@@ -15,11 +15,13 @@ from rest_framework.response import Response
 
 from common.api.cells import Link, Row
 from common.api.emails import normalize_email
+from common.api.raw_body import METHODS_WITH_BODY
 from common.api.schema import EMAIL_PARAMETER, no_content, with_etag
 from common.api.serializers import StrictSerializer
 from common.api.validators import validate_path_param
 from common.api.views import ServiceView, check_preconditions
 from common.domain import week
+from common.domain.timezones import DAY
 from user_service.access.models import Scope
 from user_service.etags import overrides_etag
 from user_service.exceptions import UnknownOverride
@@ -52,15 +54,30 @@ _DATE_PARAMETER = OpenApiParameter(
 _DELETED_RESPONSE = no_content("The week applies again.")
 
 
+class OverrideView(ServiceView):
+    """An endpoint for overrides."""
+
+    related_links = settings.OVERRIDE_LINKS
+
+    def get_related_links(self, response: Response) -> Mapping[str, str]:
+        """After a change, limit the links to its dates."""
+        links = super().get_related_links(response)
+        if not links or self.request.method not in METHODS_WITH_BODY:
+            return links
+        dates = [dt.date.fromisoformat(override["date"]) for override in response.data["overrides"]]
+        first, last = min(dates), max(dates)
+        words = f"on {first}" if first == last else f"from {first} to {last}"
+        return {f"{label} {words}": f"{url}&start={first}&end={last + DAY}" for label, url in links.items()}
+
+
 @with_etag(EMAIL_PARAMETER)
-class OverrideListView(ServiceView):
+class OverrideListView(OverrideView):
     """List, set or delete the overrides of a user in a range of dates."""
 
     name = "Overrides"
     query_serializer_class = OptionalDateRangeSerializer
     serializer_class = OverrideRangeInputSerializer
     example = {"from": "2030-08-05", "to": "2030-08-23", "intervals": []}
-    related_links = settings.OVERRIDE_LINKS
     item_links = {"overrides.date": "{}"}
     scopes = {"GET": _OWNER_SCOPES, "POST": _OWNER_SCOPES, "DELETE": _OWNER_SCOPES}
 
@@ -112,12 +129,11 @@ class OverrideListView(ServiceView):
 
 
 @with_etag(EMAIL_PARAMETER, _DATE_PARAMETER)
-class OverrideDetailView(ServiceView):
+class OverrideDetailView(OverrideView):
     """Retrieve, set or delete the override of one date."""
 
     name = "Override"
     serializer_class = OverrideInputSerializer
-    related_links = settings.OVERRIDE_LINKS
     missing_error = UnknownOverride
     scopes = {"GET": _OWNER_SCOPES, "PUT": _OWNER_SCOPES, "DELETE": _OWNER_SCOPES}
 

@@ -80,8 +80,11 @@ class Offers:
     def get_stored_body(self, method: str) -> dict[str, Any] | None:
         """Return the body with which a request changes nothing.
 
-        It is empty if the request creates something, and None if it may replace values that cannot be read.
+        It is empty if the request creates something, and None if it may replace values that cannot be read. A draft
+        takes its place.
         """
+        if method == "PUT" and self._view.draft is not None:
+            return dict(self._view.draft)
         if method == "POST" or self._view.serializer_class is None:
             return {}
         if self._is_unavailable:

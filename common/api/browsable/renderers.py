@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, Any, cast
 
 from django.conf import settings
 from django.forms import ChoiceField, Form
+from django.http import QueryDict
 from django.urls import Resolver404, resolve
 from django.utils.encoding import escape_uri_path
 from rest_framework import renderers
@@ -84,11 +85,13 @@ class BrowsableAPIRenderer(renderers.BrowsableAPIRenderer):
         return True
 
     def _clear_error_of_first_visit(self, view: ServiceView, request: Request, response: Response) -> bool:
-        """Make the status 200 if a link has led to an endpoint without GET, or to a query without its parameters.
+        """Make the status 200 if a link has led to an endpoint without GET, a query without parameters, or a draft.
 
         Return whether it did. The page then shows its forms instead of the error.
         """
-        if view.query_serializer_class is None:
+        if view.draft is not None:
+            lacks_input = response.status_code in (HTTPStatus.BAD_REQUEST, HTTPStatus.NOT_FOUND)
+        elif view.query_serializer_class is None:
             lacks_input = response.status_code == HTTPStatus.METHOD_NOT_ALLOWED
         else:
             has_parameters = bool(request.query_params.keys() - {api_settings.URL_FORMAT_OVERRIDE})
@@ -119,7 +122,8 @@ class BrowsableAPIRenderer(renderers.BrowsableAPIRenderer):
         context["follows_form"] = request.method != "GET"
         is_html_form = request.content_type.startswith(FormParser.media_type)
         context["sent_html_form" if is_html_form else "sent_raw_form"] = request.method
-        if view.query_serializer_class:
+        context["is_draft"] = self.awaits_input and view.draft is not None
+        if view.query_serializer_class and not context["is_draft"]:
             context |= self._get_query_context(view, data, request)
         if not self.awaits_input:
             context |= self._get_outcome_context(body, view, request, response)
@@ -137,8 +141,8 @@ class BrowsableAPIRenderer(renderers.BrowsableAPIRenderer):
         needs_input = self.awaits_input or (is_sent and (is_problem_document(data) or view.needs_other_query))
         return {
             "query_form": form,
-            # More than one control would push the response off the screen.
-            "shows_query_form": needs_input or (is_get and len(form.visible) == 1),
+            # More than one control would push the response off the screen. A single resource needs none.
+            "shows_query_form": needs_input or (is_get and len(form.visible) == 1 and not view.kwargs),
             "follows_form": is_sent or not is_get,
         }
 
@@ -175,7 +179,8 @@ class BrowsableAPIRenderer(renderers.BrowsableAPIRenderer):
             with suppress(Resolver404):
                 func: Any = resolve(path).func
                 if hasattr(func, "cls"):  # a longer path replaces a shorter one, because an email can contain slashes
-                    url = preserve_builtin_query_params(escape_uri_path(path), request)
+                    query = QueryDict(getattr(func.cls, "link_query", ""))
+                    url = preserve_builtin_query_params(add_query(escape_uri_path(path), query), request)
                     breadcrumbs[func] = (func.cls(**func.initkwargs).get_view_name(), url)
         return list(breadcrumbs.values())
 

@@ -13,11 +13,10 @@ from django.utils.encoding import escape_uri_path
 from django.utils.html import escape, format_html
 from django.utils.safestring import SafeString, mark_safe
 from rest_framework.response import Response
-from rest_framework.status import is_success
 
 from common.api.emails import is_valid_email
 from common.api.views import ServiceView
-from common.domain.timezones import DEFAULT_TIMEZONE, get_timezone
+from common.domain.timezones import get_timezone
 from common.exceptions import is_problem_document
 from common.web.links import get_service_url
 from common.web.tables import Table
@@ -95,11 +94,10 @@ def user_service_url(request: HttpRequest, path: str) -> str:
 
 @register.simple_tag
 def related_links(view: ServiceView, response: Response) -> dict[str, str]:
-    """Return the URLs to which a successful response leads, by label."""
-    if not is_success(response.status_code) or view.request.method == "DELETE":
-        return {}
+    """Return the URLs to which a response leads, by label."""
+    paths = view.get_related_links(response)
     parameters = {name: quote(value, safe="@") for name, value in view.kwargs.items()}
-    links = {label: _build_url(view, path.format_map(parameters)) for label, path in view.related_links.items()}
+    links = {label: _build_url(view, path.format_map(parameters)) for label, path in paths.items()}
     if location := response.get("Location"):
         return {f"Open {unquote(location)}": location, **links}
     return links
@@ -110,7 +108,7 @@ def result_table(view: ServiceView, response: Response) -> Table | None:
     """Return the table of the view's rows, if the response has any."""
     data = response.data
     rows = view.get_rows(data) if data and not is_problem_document(data) and view.request.method != "OPTIONS" else []
-    return Table(rows, get_timezone(data.get("timezone", DEFAULT_TIMEZONE))) if rows else None
+    return Table(rows, get_timezone(data.get("timezone", view.table_timezone))) if rows else None
 
 
 @register.simple_tag

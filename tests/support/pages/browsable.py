@@ -51,8 +51,9 @@ def read_delete_question(page: Any) -> str:
 
 
 def read_controls(page: Any, method: str = "put") -> dict[str, str]:
-    """Return the texts of the inputs and text areas of an HTML form, without the empty ones."""
+    """Return the texts of the controls of an HTML form, without the empty ones."""
     [form] = re.findall(f'id="{method}-object-form".*?</form>', page.text, re.DOTALL)
     inputs = re.findall('<input [^>]*?name="(.*?)" value="(.*?)"', form)
     text_areas = re.findall('<textarea [^>]*?name="(.*?)".*?>(.*?)</textarea>', form, re.DOTALL)
-    return {name: unescape(text) for name, text in inputs + text_areas if text}
+    selects = re.findall('<select [^>]*?name="([^"]*)">(?:(?!</select>).)*?value="([^"]*)" selected', form, re.DOTALL)
+    return {name: unescape(text) for name, text in inputs + text_areas + selects if text}

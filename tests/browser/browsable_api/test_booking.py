@@ -1,0 +1,41 @@
+"""From a suggestion to a booking and on to another time, on a phone and without typing a URL."""
+
+import pytest
+import requests
+from playwright.sync_api import expect
+
+PHONE = {"width": 390, "height": 664}
+LINE_COUNT = "new Set([...document.querySelectorAll('header a')].map(link => link.offsetTop)).size"
+
+
+def test_suggestion_is_booked_and_moved_by_clicks(system, bob, open_page):
+    page = open_page(f"{system.suggestions}/suggestions?attendees={bob}&start=2030-01-07&limit=3", viewport=PHONE)
+    assert page.evaluate("document.documentElement.scrollWidth") == PHONE["width"]
+
+    page.get_by_role("link", name="Book", exact=True).nth(1).click()
+    page.get_by_label("Title").fill("Talk")
+    assert page.get_by_role("button", name="PUT").bounding_box()["y"] < 2 * PHONE["height"]
+    page.get_by_role("button", name="PUT").click()
+    expect(page.get_by_role("status")).to_have_text("Created.")
+    expect(page.get_by_role("table")).to_contain_text("Mon 7 Jan 2030, 11:00 to 12:00")
+    url = page.url
+
+    page.get_by_role("link", name="Find another time").click()
+    page.get_by_role("row").filter(has_text="13:00 to 14:00").get_by_role("link", name="Move here").click()
+    assert page.get_by_role("button", name="PUT").bounding_box()["y"] < 2 * PHONE["height"]
+    page.get_by_role("button", name="PUT").click()
+    expect(page.get_by_role("status")).to_have_text("Saved.")
+
+    assert page.url == url
+    page.get_by_role("link", name="Bookings").first.click()
+    expect(page.get_by_role("row").filter(has_text="Talk")).to_contain_text("13:00 to 14:00")
+    assert requests.delete(url, timeout=30).ok
+
+
+@pytest.mark.extended
+def test_header_has_two_lines_on_a_phone(system, open_page):
+    page = open_page(f"{system.users}/users", viewport=PHONE)
+    page.evaluate("document.querySelector('header nav:last-child').innerHTML += '<a href=/login>Account</a>'")
+
+    expect(page.locator("header").get_by_role("link", name="Bookings")).to_be_visible()
+    assert page.evaluate(LINE_COUNT) == 2

@@ -1,0 +1,97 @@
+"""Bookings and meetings as the tables of the browsable API."""
+
+from collections.abc import Iterable, Mapping
+from datetime import datetime
+from typing import Any
+from urllib.parse import quote, urlencode
+from zoneinfo import ZoneInfo
+
+from django.http import HttpRequest
+
+from common.api.cells import Alert, Cell, Link, Period, Row
+from common.api.drafts import DRAFT_PARAM, Draft
+from common.clock import current_minute
+from common.domain import group
+from common.domain.timezones import from_epoch_minutes, to_local
+from common.scheduling.serializers.queries import MAX_ATTENDEES_IN_URL
+from common.web.links import get_service_url
+from user_service.contrib.meetings.models import EventAggregate, Slot
+from user_service.contrib.meetings.models.conflict_reasons import DELETED_ATTENDEE, OTHER_MEETING
+
+NEW_BOOKING_URL = f"/bookings?{DRAFT_PARAM}={Draft.NEW}"
+SUGGESTION_COUNT = 20
+
+_CONFLICTS = {
+    group.UNSET: "{email}: no working hours entered",
+    group.WEEK: "{email}: outside working hours",
+    group.DATE: "{email}: day off or changed hours",
+    group.CALENDAR: "{email}: busy in their calendar",
+    OTHER_MEETING: "{email}: another meeting",
+    DELETED_ATTENDEE: "An attendee was deleted",
+}
+
+
+def build_list_row(item: Mapping[str, Any], booking_id: str | None) -> Row:
+    """Return the row for an item in a list of bookings or meetings."""
+    title = item["title"] or "(hidden)"
+    url = f"/bookings/{quote(booking_id, safe='@')}" if booking_id else item.get("url")
+    has_several_dates = len(item["meetings"]) > 1
+    return {
+        "Time": [Period.parse(meeting) for meeting in item["meetings"]],
+        "Title": Link(title, url) if url else title,
+        "Place": item["place"],
+        "Attendees": item.get("attendees"),
+        "Conflicts": [
+            Alert(
+                _CONFLICTS[conflict["because"]].format(email=conflict["email"]),
+                datetime.fromisoformat(conflict["start"]) if has_several_dates else None,
+            )
+            for conflict in item.get("conflicts", ())
+        ],
+    }
+
+
+def format_conflict_notes(items: Iterable[Mapping[str, Any]]) -> list[str]:
+    """Count the meetings with a conflict. Each date of a series is one."""
+    count = sum(len({conflict["start"] for conflict in item.get("conflicts", ())}) for item in items)
+    if count == 1:
+        return ["1 meeting on this page has a conflict."]
+    return [f"{count} meetings on this page have a conflict."] if count else []
+
+
+def build_date_rows(
+    request: HttpRequest, booking_id: str, booking: EventAggregate, tz: ZoneInfo, *, may_change: bool
+) -> list[Row]:
+    """Return the meeting of a single booking, or the upcoming ones of a series, each with the way to change it."""
+    event, now = booking.event, current_minute()
+    rows: list[Row] = []
+    for day, (start, end) in event.meetings_by_date.items():
+        link: Cell = None
+        if event.series is None:
+            link = _build_search_link(request, booking_id, booking, (start, end), tz)
+        elif end > now:
+            link = Link("Change this date", f"{NEW_BOOKING_URL}&{urlencode({'booking': booking_id, 'replaces': day})}")
+        else:
+            continue
+        period = Period(from_epoch_minutes(start), from_epoch_minutes(end))
+        rows.append({"Time": period, "Actions": link if may_change else None})
+    return rows
+
+
+def _build_search_link(
+    request: HttpRequest, booking_id: str, booking: EventAggregate, slot: Slot, tz: ZoneInfo
+) -> Link | None:
+    """Return the link to suggestions from the day of the meeting on, or from today if it is past."""
+    url = get_service_url(request, "suggestion-service", "/suggestions")
+    if not url or len(booking.participants) > MAX_ATTENDEES_IN_URL:
+        return None
+    query = {
+        "attendees": list(booking.participants),
+        "duration": booking.event.duration,
+        "buffer": booking.event.buffer,
+        "timezone": tz.key,
+        "start": to_local(max(slot[0], current_minute()), tz).date(),
+        "booking": booking_id,
+        "limit": SUGGESTION_COUNT,
+    }
+    return Link("Find another time", f"{url}?{urlencode(query, doseq=True, safe='/@')}")
