@@ -85,7 +85,7 @@ def _build_layout(columns: list[Column], person: Person, title: str, choices: Co
     is_named = choices.timezone.lower() not in ("", advice.NO_COLUMN)
     timezone = _get_column(columns, choices.timezone) if is_named else timezone
     fields = ({"timezone": timezone} if timezone else {}) | fields
-    others = [column for column in others if column is not timezone]
+    others = [column for column in others if column is not timezone and (column.words or column.values)]
     if advice.NO_COLUMN in map(str.lower, choices.availability):
         return Layout(columns, person, fields, None, {}, choices, week_columns.has_responses(columns, None))
 
@@ -116,7 +116,7 @@ def _build_layout(columns: list[Column], person: Person, title: str, choices: Co
         message = advice.LOST_DAY.format(number=lost.index + 1, header=lost.header.text)
         raise FileFormatError("\n".join([message, *ask_timezone]))
 
-    others = [column for column in others if column not in week.columns and (column.words or column.values)]
+    others = [column for column in others if column not in week.columns]
     # The same days under the same headers may be those of two alternating weeks.
     others += [each for each in week.columns if len(each.words) > 1 and find_by_header(columns, each.words)[0] != each]
     options += remedies

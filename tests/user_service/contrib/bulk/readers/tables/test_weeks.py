@@ -28,6 +28,8 @@ TWO_MORNINGS = "mon 09:00-12:00; tue 09:00-12:00"
         ("Mo,Di,Mi,Do,Fr / 9-12,9-12,,,", TWO_MORNINGS),
         ("M,T,W,T,F,S,S / 9-12,9-12,,,,,", TWO_MORNINGS),
         ("S,M,T,W,T,F,S / ,9-12,9-12,,,,", TWO_MORNINGS),
+        (",Day,From,To / ,Mon,9:00,12:00", MORNING),
+        ("Day,From,To,,Time zone / Mon,9:00,12:00,,UTC", MORNING),
         ("Day,Time in,Time out / Mon,9:00,12:00", MORNING),
         ("Day,From,To / Monday,9:00,12:00 / Mon,2 PM,5 PM", SPLIT_DAY),
         ("Day,From,To / Monday,9,12 / Tuesday,OFF, / Wednesday,,", MORNING),
