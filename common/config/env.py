@@ -49,11 +49,13 @@ def seconds(name: str, default: float) -> float:
     return number
 
 
-def integer(name: str, default: int, *, min_value: int = 1) -> int:
-    """Return an integer of at least `min_value`."""
+def integer(name: str, default: int, *, min_value: int = 1, max_value: int | None = None) -> int:
+    """Return an integer from `min_value` to `max_value`."""
     value = string(name, str(default))
     if not value.isdecimal() or int(value) < min_value:
         raise ImproperlyConfigured(f"{name} must be a whole number above {min_value - 1}, not {value!r}.")
+    if max_value is not None and int(value) > max_value:
+        raise ImproperlyConfigured(f"{name} must be at most {max_value}, not {value!r}.")
     return int(value)
 
 

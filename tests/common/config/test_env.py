@@ -86,7 +86,7 @@ def test_redis_url_is_read(set_variable: Callable[[str], None], value: str) -> N
     [
         (lambda: env.boolean(NAME, default=True), ["maybe", "2", "truee"]),
         (lambda: env.seconds(NAME, 1), ["0", "-1", "nan", "inf", "3601", "1s", "1,5"]),
-        (lambda: env.integer(NAME, 1), ["0", "-1", "1.0", "two", "1e3"]),
+        (lambda: env.integer(NAME, 1, max_value=9), ["0", "-1", "1.0", "two", "1e3", "10"]),
         (lambda: env.choice(NAME, "INFO", choices=("INFO", "DEBUG")), ["info", "TRACE"]),
         (lambda: env.networks(NAME), ["10.0.0.1/8", "10.0.0.0/33", "localhost", "10.0.0.0/8;::1"]),
         (lambda: env.secret_keys(NAME), ["short", "A" * 43, "A" * 42 + "/=", f"{'A' * 43}=,{'A' * 44}"]),

@@ -24,5 +24,6 @@ class MeetingsConfig(AppConfig):
         reservations_outdated.connect(tasks.move_all_day_reservations)
         worker.periodic_tasks_due.connect(tasks.sync_stalled_reservations)
         worker.repair_started.connect(tasks.apply_timezone_rules)
+        worker.repair_started.connect(tasks.apply_booking_days)
         worker.repair_started.connect(poll_index.index_responses)
         worker.repair_due.connect(tasks.release_orphaned)

@@ -38,7 +38,7 @@ from user_service.contrib.meetings.models.participant import Participant
 from user_service.contrib.meetings.models.times import Slot, move_slot
 
 MAX_PAST_SCHEDULES = 10
-RETENTION = timedelta(days=30)  # after the last date, the last meeting and the last change
+RETENTION = timedelta(days=30)  # after the last date, the last meeting and the last change. See `get_retention`
 WEEKDAY_EVENT_RETENTION = timedelta(days=90)  # after the last change
 
 
@@ -428,16 +428,16 @@ class Event:
         return replace(self.as_single_meeting(moved.slot), id=f"{self.id}_{moved.first_day:%Y%m%d}")
 
 
-def compute_expiry(event: Event, changed_at: int) -> int:
+def compute_expiry(event: Event, changed_at: int, retention: timedelta = RETENTION) -> int:
     """Return when an event that was last changed at `changed_at` is deleted. Both are seconds since the epoch."""
-    retention = int(RETENTION.total_seconds())
+    seconds = int(retention.total_seconds())
     poll = event.as_poll
     if poll.dates:
         _, end = poll.span()
-        expiry = max(end * 60, changed_at) + retention
+        expiry = max(end * 60, changed_at) + seconds
     else:
         expiry = changed_at + int(WEEKDAY_EVENT_RETENTION.total_seconds())
     if meetings := event.meetings:
         _, end = meetings[-1]
-        expiry = max(expiry, end * 60 + retention)
+        expiry = max(expiry, end * 60 + seconds)
     return expiry

@@ -34,6 +34,7 @@ from user_service.contrib.calendars.copies import SHORTEST_DAY_MINUTES, exclude_
 from user_service.contrib.calendars.models import RESERVATIONS_CALENDAR, Calendar
 from user_service.contrib.meetings import store
 from user_service.contrib.meetings.exceptions import LeaseLost, ReservationConflict, TooManyEventChanges
+from user_service.contrib.meetings.identifiers import BOOKING_ID_PREFIX
 from user_service.contrib.meetings.models import (
     RETENTION,
     Event,
@@ -226,19 +227,17 @@ def _wait_for_competitors(lease: Lease, emails: Sequence[str], has_conflicts: Ca
 def _write_reservations(lease: Lease, emails: Sequence[str], held_slots: Mapping[str, Sequence[Slot]]) -> None:
     """Replace the event's reservations in the calendars of these users: its meetings, and their `held_slots`."""
     now = current_minute()
-    oldest_end = now - RETENTION // MINUTE
 
     def edit(user: User, calendars: Mapping[str, Calendar]) -> Calendar | None:
         own, others = _split_reservations(calendars, [lease.event_id])
         reservations = []
         if lease.aggregate:
-            scheduled = _build_scheduled_reservations(lease.aggregate, user, calendars, own, now)
-            reservations += [reservation for reservation in scheduled if reservation.end > oldest_end]
+            reservations += _build_scheduled_reservations(lease.aggregate, user, calendars, own, now)
         held = held_slots.get(user.email, ())
         if lease.aggregate:
             held = [lease.aggregate.event.localize_slot(slot, user.timezone) for slot in held]
         reservations += _build_reservations(lease.event_id, held, ReservationState.HELD)
-        stored = {key: slot for key, slot in others.items() if slot[1] > oldest_end} | encode_reservations(reservations)
+        stored = _without_expired(others | encode_reservations(reservations), now)
         if not stored:
             return None
         return Calendar.for_reservations(stored, busy=merge(_filter_slots(stored, now, FOREVER)), as_of=now)
@@ -246,6 +245,17 @@ def _write_reservations(lease: Lease, emails: Sequence[str], held_slots: Mapping
     # `extend_lease` checks the lease between reading and writing the calendars. If another process acquires it after
     # that check, it either overwrites this write, or writes first and so causes a retry.
     calendar_store.change_calendars(emails, RESERVATIONS_CALENDAR, edit, partial(store.extend_lease, lease))
+
+
+def _without_expired(slots: Mapping[str, Slot], now: int) -> dict[str, Slot]:
+    """Return the stored slots that are within their retention. Calling `get_retention` for each would be slow."""
+    oldest_end = now - RETENTION // MINUTE
+    oldest_booking_end = now - store.get_retention(BOOKING_ID_PREFIX) // MINUTE
+    return {
+        key: slot
+        for key, slot in slots.items()
+        if slot[1] > (oldest_booking_end if key.startswith(BOOKING_ID_PREFIX) else oldest_end)
+    }
 
 
 def _build_scheduled_reservations(

@@ -8,7 +8,7 @@ notifications app.
 """
 
 from user_service.contrib.meetings.store.canceled import erase_canceled_meeting, get_canceled_meeting
-from user_service.contrib.meetings.store.hashes import count_participants
+from user_service.contrib.meetings.store.hashes import count_participants, get_retention
 from user_service.contrib.meetings.store.leases import (
     LEASE_SECONDS,
     Lease,
@@ -33,6 +33,7 @@ from user_service.contrib.meetings.store.reads import (
     iter_id_pages,
     iter_many,
 )
+from user_service.contrib.meetings.store.retention import update_expiries
 from user_service.contrib.meetings.store.writes import delete, save_local_times, update, update_for_user_change
 
 __all__ = [
@@ -51,6 +52,7 @@ __all__ = [
     "get_events",
     "get_many",
     "get_or_none",
+    "get_retention",
     "get_revisions",
     "get_stalled_event_ids",
     "get_user_poll_ids",
@@ -60,5 +62,6 @@ __all__ = [
     "release_lease",
     "save_local_times",
     "update",
+    "update_expiries",
     "update_for_user_change",
 ]

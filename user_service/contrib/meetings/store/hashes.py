@@ -1,11 +1,15 @@
 """The layout of an event's Redis hash: its fields, and how they are decoded and written."""
 
 from collections.abc import Mapping, Sequence
+from datetime import timedelta
 from typing import Any
+
+from django.conf import settings
 
 from common.domain.group import name_sort_key
 from common.exceptions import UnknownEvent
-from user_service.contrib.meetings.models import EventAggregate, Participant, compute_expiry
+from user_service.contrib.meetings.identifiers import BOOKING_ID_PREFIX
+from user_service.contrib.meetings.models import RETENTION, EventAggregate, Participant, compute_expiry
 from user_service.contrib.meetings.store.codec import decode_event, encode_event
 from user_service.store import keys
 from user_service.store.connection import Command, command, run_all
@@ -48,6 +52,11 @@ def diff_fields(old: EventAggregate, new: EventAggregate) -> dict[str, bytes | N
     return changed_fields
 
 
+def get_retention(event_id: str) -> timedelta:
+    """Return how long an event is kept once it is over, and each of its reservations."""
+    return timedelta(days=settings.BOOKING_DAYS) if event_id.startswith(BOOKING_ID_PREFIX) else RETENTION
+
+
 def build_save_commands(
     old: EventAggregate, new: EventAggregate, changed_fields: Mapping[str, bytes | None]
 ) -> list[Command]:
@@ -57,7 +66,7 @@ def build_save_commands(
         *(command("HSET", key, name, value) for name, value in changed_fields.items() if value is not None),
         command("HINCRBY", key, REVISION_FIELD, new.revision - old.revision),
         command("HSET", key, _CHANGED_AT_FIELD, new.changed_at),
-        command("EXPIREAT", key, compute_expiry(new.event, new.changed_at)),
+        command("EXPIREAT", key, compute_expiry(new.event, new.changed_at, get_retention(new.event.id))),
     ]
 
 

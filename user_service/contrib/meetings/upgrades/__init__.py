@@ -5,6 +5,7 @@
 | 1.6 | emails as the names of attendees | `stored_events.replace_email_names` | each read |
 | 1.10 | series and all-day meetings without their local times | `store.save_local_times` | repair |
 | 1.26 | responses that the index of their user's polls lacks | `poll_index.index_responses` | repair |
+| 2.1 | API bookings and their reservations that last only 30 days | `tasks.apply_booking_days` | repair |
 
 The worker repairs when it starts. See `lib.worker.repair_started`.
 

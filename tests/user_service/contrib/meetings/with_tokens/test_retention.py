@@ -78,7 +78,8 @@ CHANGES = {
 
 
 @pytest.mark.parametrize("steps", CHANGES.values(), ids=CHANGES)
-def test_no_change_deletes_an_event_whose_first_date_is_long_past(office, time_machine, steps):
+def test_no_change_deletes_an_event_whose_first_date_is_long_past(office, time_machine, settings, steps):
+    settings.BOOKING_DAYS = MONTH.days
     create, *changes = steps
     event_id = create(office)
 
