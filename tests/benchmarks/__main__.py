@@ -23,6 +23,7 @@ from tests.benchmarks import (
     events,
     footprint,
     growth,
+    history,
     nodes,
     office,
     population,
@@ -173,7 +174,7 @@ def main() -> None:
     if options.picture:
         chart.draw(group_results, scaling_results, options.picture)
     console.print(tables.topologies_table(nodes.measure(seconds)))
-    for part in (footprint, growth, deletion, calendars, bookings, office, documents, commands):
+    for part in (footprint, growth, deletion, calendars, bookings, office, history, documents, commands):
         for line in part.measure():
             console.print(line)
 

@@ -24,8 +24,8 @@ ROUNDS = 5
 
 
 @contextmanager
-def open_office(staff_count: int, booking_count: int) -> Iterator[tuple[Service, dict[str, str]]]:
-    """Run user-service with these bookings. Yield it, and the environment for its commands."""
+def open_office(*counts: int, data: str = "office_data") -> Iterator[tuple[Service, dict[str, str]]]:
+    """Run user-service with what the module `data` stores for these counts. Yield it, and its commands' environment."""
     with (
         tempfile.TemporaryDirectory() as folder,
         Redis(folder) as redis,
@@ -33,7 +33,7 @@ def open_office(staff_count: int, booking_count: int) -> Iterator[tuple[Service,
     ):
         env = os.environ | service.env | {"DATA_DIR": folder, "DJANGO_SETTINGS_MODULE": "user_service.settings"}
         env.pop("PYTHONDONTWRITEBYTECODE", None)  # an installation has compiled its modules
-        arguments = ["-m", "tests.benchmarks.office_data", str(staff_count), str(booking_count)]
+        arguments = ["-m", f"tests.benchmarks.{data}", *map(str, counts)]
         subprocess.run([sys.executable, *arguments], cwd=ROOT, env=env, check=True)
         yield service, env
 

@@ -6,7 +6,7 @@ API rewrites them for every booking, which would take hours.
 
 import sys
 from collections import defaultdict
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from datetime import UTC, date, datetime, time, timedelta
 from itertools import count, islice
@@ -15,7 +15,7 @@ import django
 
 from common.clock import current_minute
 from common.domain import week
-from common.domain.intervals import Interval, merge
+from common.domain.intervals import FOREVER, Interval, clip, merge
 from common.domain.timezones import DAY_MINUTES, to_epoch_minutes
 
 FIRST_DATE = date(2030, 1, 7)
@@ -24,12 +24,14 @@ ROOM_COUNT, CLIENT_COUNT = 12, 400
 DAYS_OFF, DAYS_ABSENT = 5, 90  # of the first member of the staff, from FIRST_DATE on
 MINUTES = 30
 
+Booking = tuple[Interval, list[str]]  # its time and its attendees
+
 
 def email(role: str, number: int) -> str:
     return f"{role}{number}@example.org"
 
 
-def iter_bookings(staff_count: int) -> Iterator[tuple[Interval, list[str]]]:
+def iter_bookings(staff_count: int) -> Iterator[Booking]:
     """Yield the time and the attendees of each booking: a member of the staff, a room and a client."""
     clients = (email("client", number % CLIENT_COUNT) for number in count())
     for day in (FIRST_DATE + timedelta(offset) for offset in count()):
@@ -40,11 +42,10 @@ def iter_bookings(staff_count: int) -> Iterator[tuple[Interval, list[str]]]:
             yield (start, start + MINUTES), [email("staff", index % staff_count), email("room", room), next(clients)]
 
 
-def main() -> None:
-    """Store the users and the bookings. The calendars of the staff have a copy of each."""
+def store_bookings(bookings: Sequence[Booking]) -> Mapping[str, Mapping[str, Interval]]:
+    """Store the bookings and their users, who are always free. Return the reservations of each user."""
     from user_service.contrib.calendars import store as calendar_store  # noqa: PLC0415  needs Django
-    from user_service.contrib.calendars.models import RESERVATIONS_CALENDAR, Calendar, TentativePolicy  # noqa: PLC0415
-    from user_service.contrib.calendars.services import save_busy_times  # noqa: PLC0415
+    from user_service.contrib.calendars.models import RESERVATIONS_CALENDAR, Calendar  # noqa: PLC0415
     from user_service.contrib.meetings.identifiers import derive_booking_event_id  # noqa: PLC0415
     from user_service.contrib.meetings.key_digests import NO_KEY  # noqa: PLC0415
     from user_service.contrib.meetings.models import (  # noqa: PLC0415
@@ -60,7 +61,6 @@ def main() -> None:
     from user_service.store import users  # noqa: PLC0415
     from user_service.store.connection import run_all  # noqa: PLC0415
 
-    bookings = list(islice(iter_bookings(int(sys.argv[1])), int(sys.argv[2])))
     now, always = datetime.now(UTC), (1 << week.QUARTERS_PER_WEEK) - 1
     emails = sorted({each for _, attendees in bookings for each in attendees})
     user_ids = {
@@ -89,8 +89,20 @@ def main() -> None:
         run_all(commands[first : first + 1000])
 
     for each, slots in reservations.items():
-        calendar = Calendar.for_reservations(slots, busy=merge(slots.values()), as_of=current_minute())
+        busy = merge(clip(slots.values(), current_minute(), FOREVER))
+        calendar = Calendar.for_reservations(slots, busy=busy, as_of=current_minute())
         calendar_store.change_calendars([each], RESERVATIONS_CALENDAR, lambda _user, _calendars, new=calendar: new)
+    return reservations
+
+
+def main() -> None:
+    """Store the users and the bookings. The calendars of the staff have a copy of each."""
+    from user_service.contrib.calendars.models import TentativePolicy  # noqa: PLC0415  needs Django
+    from user_service.contrib.calendars.services import save_busy_times  # noqa: PLC0415
+    from user_service.store import users  # noqa: PLC0415
+
+    bookings = list(islice(iter_bookings(int(sys.argv[1])), int(sys.argv[2])))
+    for each, slots in store_bookings(bookings).items():
         if each.startswith("staff"):
             save_busy_times(each, "work", list(slots.values()), TentativePolicy.BUSY)
 
