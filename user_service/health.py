@@ -13,7 +13,7 @@ from common.config.redis_url import CLUSTER
 from common.exceptions import ServiceUnavailable
 from user_service.exceptions import RedisRejected
 from user_service.store import keys, locks
-from user_service.store.access_mark import check_access_mark
+from user_service.store.access_mark import access_mark
 from user_service.store.connection import (
     DOWNSTREAM_NAME,
     HEALTH_ALIAS,
@@ -112,7 +112,7 @@ class RedisCheck:
 
     def check_health(self) -> dict[str, Any]:
         """Return the storage layout and any warnings. Raise ServiceUnavailable if Redis does not respond."""
-        check_access_mark()
+        access_mark.check(HEALTH_ALIAS)
         details: dict[str, Any] = {}
         if warnings := get_redis_status().warnings | get_app_warnings():
             details["warnings"] = [{"code": code, "message": message} for code, message in warnings.items()]

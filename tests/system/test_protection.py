@@ -16,6 +16,7 @@ from tests.support.api.problems import assert_problem
 from tests.support.system import commands
 from tests.support.system.processes import kill_program
 from tests.support.system.servers import HOST, ROOT, Redis, Service, System, eventually
+from user_service.store.keys import TOKENS_MARK
 
 REMINDER = "start once with ACCESS=open"
 MARKED = "This data was last served with tokens. Start W2Meet with ACCESS=token or,"
@@ -72,6 +73,20 @@ def test_service_without_access_refuses_data_that_had_tokens_even_after_a_transf
             assert_problem(requests.delete(f"{users.url}/users/ann@example.org", timeout=30), 503, MARKED)
             health = requests.get(f"{users.url}/health", timeout=30)
             assert (health.status_code, "ACCESS=token" in health.text) == (503, True)
+
+
+@pytest.mark.long
+def test_running_services_notice_that_their_data_was_replaced(tmp_path: Path) -> None:
+    with Redis(tmp_path) as own, own.client() as client, Service("user-service", REDIS_URL=own.url) as opened:
+
+        def list_users() -> int:
+            return requests.get(f"{opened.url}/users", timeout=30).status_code
+
+        assert list_users() == 200
+        with Service("user-service", REDIS_URL=own.url, ACCESS="token") as protected:
+            eventually(lambda: list_users() == 503, "the refusal of marked data")
+            client.flushdb()
+            eventually(lambda: protected.is_healthy() and client.exists(TOKENS_MARK), "the new mark")
 
 
 @pytest.mark.long

@@ -1,35 +1,48 @@
 """The mark of data that was last served with tokens. It is in Redis, so backups and transfers include it."""
 
+import time
 from contextlib import suppress
-from functools import cache
+from contextvars import ContextVar
+from math import inf
 
 from django.conf import settings
 
+from common.config.redis_url import CLUSTER
 from common.exceptions import AccessNotSet
 from user_service.exceptions import RedisRejected
-from user_service.store.connection import HEALTH_ALIAS, command, run
+from user_service.store.connection import DEFAULT_ALIAS, command, run
 from user_service.store.keys import TOKENS_MARK
 
+# A restore replaces the data under a running service. Its restart of Redis takes longer than this.
+CHECK_INTERVAL_SECONDS = 1.0
 
-def check_access_mark() -> None:
-    """Set or remove the mark, as ACCESS says. After one success, this process no longer contacts Redis for it.
-
-    Raises:
-        AccessNotSet: The data is marked, and the system is open only by default.
-    """
-    if settings.IS_OPEN_BY_DEFAULT:
-        _require_unmarked()
-    else:
-        with suppress(RedisRejected):  # a Redis that is full or read-only can still be read
-            _update_mark()
+_is_checking = ContextVar("is_checking", default=False)  # the command of the check would start another check
 
 
-@cache
-def _require_unmarked() -> None:
-    if run(command("EXISTS", TOKENS_MARK), HEALTH_ALIAS):
-        raise AccessNotSet("This data was last served with tokens.")
+class AccessMark:
+    """Keeps the mark in line with ACCESS."""
+
+    def __init__(self) -> None:
+        self._due_at = 0.0  # compared with time.monotonic()
+
+    def check(self, alias: str = DEFAULT_ALIAS) -> None:
+        """Set or remove the mark, if that is due. Raise AccessNotSet for marked data if ACCESS is open by default."""
+        if time.monotonic() < self._due_at or _is_checking.get():
+            return
+        with _is_checking.set(True):
+            if settings.IS_OPEN_BY_DEFAULT:
+                if run(command("EXISTS", TOKENS_MARK), alias):
+                    raise AccessNotSet("This data was last served with tokens.")
+                self._postpone(repeat=True)
+                return
+            with suppress(RedisRejected):  # a Redis that is full or read-only can still be read
+                run(command("SREM" if settings.IS_OPEN else "SADD", TOKENS_MARK, 1), alias)
+                self._postpone(repeat=not settings.IS_OPEN)  # only the start of an open service removes the mark
+
+    def _postpone(self, *, repeat: bool) -> None:
+        # In a cluster, a repeated check would block all requests whenever the node with the mark is frozen.
+        is_repeated = repeat and settings.REDIS.kind != CLUSTER
+        self._due_at = time.monotonic() + CHECK_INTERVAL_SECONDS if is_repeated else inf
 
 
-@cache
-def _update_mark() -> None:
-    run(command("SREM" if settings.IS_OPEN else "SADD", TOKENS_MARK, 1), HEALTH_ALIAS)
+access_mark = AccessMark()
