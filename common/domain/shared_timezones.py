@@ -1,11 +1,10 @@
 """Time zones that count as one, because their clocks agree from now on, as those of Berlin and Vienna do."""
 
-from collections import Counter
 from collections.abc import Hashable, Iterable
 from functools import lru_cache
 
 from common.domain.intervals import get_utc_offsets
-from common.domain.timezones import DAY_MINUTES, find_distinct_timezones, get_timezone, get_timezone_names
+from common.domain.timezones import DAY_MINUTES, get_timezone, get_timezone_names, rank_timezones
 
 # Within twelve years, a date falls on every weekday, so rules that ever differ do so by then. A test verifies this for
 # the whole database.
@@ -14,11 +13,8 @@ _COMPARED_DAYS = 12 * 366
 
 def find_shared_timezone(names: Iterable[str], now: int) -> str | None:
     """Return the most frequent name if all of them agree from the minute `now` on, and None otherwise."""
-    counts = Counter(names)
-    distinct = find_distinct_timezones(counts.elements())
-    if not distinct or not all(timezones_agree(distinct[0], other, now) for other in distinct[1:]):
-        return None
-    return max(distinct, key=counts.__getitem__)
+    ranked = rank_timezones(names)
+    return ranked[0] if ranked and all(timezones_agree(ranked[0], other, now) for other in ranked) else None
 
 
 def timezones_agree(first: str, second: str, now: int) -> bool:

@@ -254,6 +254,8 @@ def test_no_rule_changes_the_offset_within_a_day_of_the_last_change() -> None:
         (["Europe/London", "Europe/Lisbon", "Europe/Dublin"], "Europe/Dublin"),  # their files spell one rule three ways
         (["America/New_York", "America/Havana"], None),  # their clocks change at different hours
         (["Africa/Casablanca", "Africa/Lagos"], None),
+        (["CET", "Europe/Berlin"], "Europe/Berlin"),
+        (["Africa/Accra", "UTC"], "UTC"),
         (["Europe/Berlin", "No/Such_Zone"], None),
         (["Europe/London", "UTC"], None),
         (["Etc/GMT+1", "Etc/GMT-1"], None),
