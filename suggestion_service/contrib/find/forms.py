@@ -37,6 +37,7 @@ REPEAT_CHOICES = [
     ("fortnightly", gettext_lazy("Every two weeks")),
     ("monthly", gettext_lazy("Every month")),
 ]
+QUORUM_HELP = gettext_lazy("Leave empty for all. A series for three or more then needs only one.")
 COMMON_DURATIONS = (15, 30, 45, 60, 90, 120)
 # Fields of the page that are not parameters of the API.
 RESCHEDULE_FIELDS = ("reschedule", "current_start", "current_end", "current_date")
@@ -87,6 +88,7 @@ class FindForm(AvailabilityQueryForm):
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
         self._reschedule_params: dict[str, Any] = {}
+        self.fields["min_attendees"].help_text = QUORUM_HELP
         durations = set(COMMON_DURATIONS)
         with suppress(forms.ValidationError):  # the field reports it
             durations.add(self.fields["duration"].clean(self["duration"].value()) or COMMON_DURATIONS[0])

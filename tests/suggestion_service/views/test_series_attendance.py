@@ -111,6 +111,7 @@ def test_attendees_who_never_overlap_get_a_series_only_with_a_quorum_of_one(stor
     result = suggest(*attendees, **SPRING_IN_UTC)
 
     assert (result["suggestions"], result["empty_reason"]) == ([], "no_overlap")
+    assert len(result["blockers"]) == (1 if count == 2 else 0), "without one of three, the others still cannot meet"
     assert list_days(suggest(*attendees, min_attendees=1, **SPRING_IN_UTC)) == ["monday"]
 
 
