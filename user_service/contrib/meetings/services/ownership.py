@@ -67,7 +67,7 @@ def get_marking_user(email: str, caller: Caller | None) -> User:
     if user is None or user.email != email:
         raise PermissionDenied(
             "Only a user's own token with the scope self can send `email` with `intervals`, which needs ACCESS=token. "
-            "Otherwise, send only one of them."
+            "Alone, `email` answers with the user's week, and `intervals` are a guest's answer, which reserves no time."
         )
     return user
 
