@@ -34,11 +34,12 @@ def main() -> None:
 
 
 def build_suggestions_url(system: System) -> str:
-    """Return the URL of a suggestion for two users."""
+    """Return the URL of three suggestions for two users."""
     query = {
         "attendees": ATTENDEES[:2],
         "duration": 60,
         "prefer": "first",
+        "limit": 3,
         "start": QUERY["start"],
         "timezone": TIMEZONE,
     }
