@@ -136,7 +136,7 @@ def test_raw_data_changes_a_name(system: System, ann: str, open_page: OpenPage) 
 def test_deleting_a_user_needs_confirmation(system: System, ann: str, open_page: OpenPage) -> None:
     page = open_page(system.users + ann)
     page.get_by_role("button", name="DELETE", exact=True).click()
-    expect(page.get_by_text("Are you sure you want to delete this User?")).to_be_visible()
+    expect(page.get_by_text("This user leaves all their meetings")).to_be_visible()
     page.get_by_role("button", name="Cancel").click()
     expect(page.locator(".modal-backdrop")).to_have_count(0)
     assert requests.get(system.users + ann, timeout=30).status_code == 200
