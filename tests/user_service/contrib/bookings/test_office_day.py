@@ -46,6 +46,12 @@ def test_day_is_that_of_more_than_half_of_the_users_with_bookings(api_request, s
     assert sheet.count("Interview") == len(starts)
 
 
+def test_cities_whose_clocks_agree_make_a_majority_together(api_request, staff):
+    staff(SYDNEY, SYDNEY, "Australia/Melbourne", "Asia/Tokyo", "Europe/Berlin")
+
+    assert api_request("GET", "/bookings").json()["timezone"] == SYDNEY
+
+
 def test_users_who_only_have_a_calendar_do_not_count(api_request, staff):
     staff(SYDNEY)
     api_request("PUT", f"/users/{ANN}/calendars/work", {"kind": "busy", "intervals": [hour(9)]})

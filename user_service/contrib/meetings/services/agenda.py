@@ -2,7 +2,7 @@
 
 from bisect import insort
 from collections import Counter
-from collections.abc import Iterator, Mapping
+from collections.abc import Hashable, Iterator, Mapping
 from operator import attrgetter
 from typing import NamedTuple
 
@@ -11,6 +11,7 @@ from django.utils import timezone
 from common.clock import current_minute
 from common.domain import timezones, week
 from common.domain.intervals import FOREVER, compute_available, subtract
+from common.domain.shared_timezones import find_shared_timezone, get_future_offsets
 from common.domain.timezones import to_epoch_minutes
 from common.domain.window import END_OF_LAST_YEAR
 from common.domain.yielding import yield_often
@@ -111,14 +112,15 @@ def iter_calendar_owners() -> Iterator[User]:
 
 def find_majority_timezone(timezones_by_email: Mapping[str, str]) -> str:
     """Return the time zone of more than half of those of these users who have meetings, or else UTC."""
-    if shared := timezones.find_shared_timezone(timezones_by_email.values()):
+    now = current_minute()
+    if shared := find_shared_timezone(timezones_by_email.values(), now):
         return shared
-    counts = Counter(timezones_by_email[email] for email in filter_with_reservations(list(timezones_by_email)))
-    for name, _ in yield_often(counts.most_common()):
-        count = sum(count for other, count in counts.items() if timezones.find_shared_timezone([name, other]))
-        if 2 * count > counts.total():
-            return name
-    return timezones.DEFAULT_TIMEZONE
+    names = [timezones_by_email[email] for email in filter_with_reservations(list(timezones_by_email))]
+    groups: dict[Hashable, Counter[str]] = {}
+    for name, count in yield_often(Counter(names).items()):
+        groups.setdefault(get_future_offsets(name, now), Counter())[name] = count
+    majority = [name for group in groups.values() if 2 * group.total() > len(names) for name in group.elements()]
+    return find_shared_timezone(majority, now) or timezones.DEFAULT_TIMEZONE
 
 
 def get_meetings_during_overrides(user: User) -> list[UserMeeting]:
