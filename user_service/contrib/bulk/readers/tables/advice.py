@@ -17,7 +17,6 @@ FILL_DOWN = "If hours without a name and an email belong to the person above the
 TIMEZONE = "If the file gives no time zone for a new user, pass --timezone."
 ALWAYS_WORKS = "For any hours, you can write a column Availability with text such as 'Mon-Fri 9-12, 13-17'."
 LAYOUT = f"Hours need a row for each person or shift, with the times in the cells. {ALWAYS_WORKS}"
-TRANSPOSE = f"This table has a column for each person. Transpose it to a row for each person. {ALWAYS_WORKS}"
 CLOCK = "If the workbook's times are on the 24-hour clock, so that 1:00 is at night, pass --24-hour."
 ABSENCES = (
     "This seems to be a list of absences, which this command does not store. Follow the recipe Absences in "

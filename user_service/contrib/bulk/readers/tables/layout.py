@@ -57,7 +57,7 @@ def select_layout(table: Table, choices: ColumnChoices) -> Layout:
     if not choices.email and week_columns.lists_absences(columns, emails, f"{choices.sheet} {table.header.title}"):
         raise FileFormatError(advice.ABSENCES)
     if not emails and any(row.has_email and parse_header(row.cells[0]).kind == "email" for row in rows):
-        raise FileFormatError(advice.TRANSPOSE)
+        raise FileFormatError(f"This table has a column for each person. Transpose it. {advice.LAYOUT}")
     try:
         person = _select_person(columns, emails, names, choices)
     except FileFormatError as exc:

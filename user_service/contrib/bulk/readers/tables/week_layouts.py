@@ -6,7 +6,7 @@ from dataclasses import dataclass, field
 from functools import cached_property, lru_cache
 from itertools import chain
 
-from user_service.contrib.bulk.hours import parse_hours, subtract_break
+from user_service.contrib.bulk.hours import EVERY_DAY, parse_hours, subtract_break
 from user_service.contrib.bulk.readers.tables import hour_values as values
 from user_service.contrib.bulk.readers.tables.columns import Column
 from user_service.contrib.bulk.readers.values import can_parse
@@ -15,7 +15,6 @@ from user_service.timeparse import NightError
 # The columns with the times of a day: one with ranges, or a start and an end.
 Times = tuple[Column, ...]
 
-_WHOLE_WEEK_OFF = "Mon-Sun off"
 _ODD_MINUTES = re.compile(r"^(?:\d\d?[:.h]|\d\d)(?!00|15|30|45)\d\d", re.IGNORECASE)
 _RANGE_SEPARATOR = re.compile(r"(?<=[\dm]) ?[/+|] ?(?=\d)", re.IGNORECASE)
 
@@ -111,7 +110,7 @@ class WeekLayout:
             if times:
                 entries.append(f"{days} {times}")
         is_all_off = entries and not self.day_columns and all(entry.endswith(" off") for entry in entries)
-        return _WHOLE_WEEK_OFF if is_all_off else "; ".join(entries)
+        return f"{EVERY_DAY} off" if is_all_off else "; ".join(entries)
 
 
 def is_range(cell: str) -> bool:
