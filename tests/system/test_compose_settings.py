@@ -15,8 +15,8 @@ from tests.support.system.servers import ROOT
 
 MANUAL = (ROOT / "common/manual/operating/settings.md").read_text()
 LISTED = set(re.findall(r"`([A-Z][A-Z0-9_]+)`", "".join(re.findall(r"^\| (`.+?`) \|", MANUAL, re.MULTILINE))))
-# Images set the first two. Shells set the others for other programs, so Compose must not reject them.
-IGNORED = {"PORT", "STATIC_ROOT", "PYTHON", "XDG_DATA_HOME"}
+# Containers fix the first three. Shells set the others for other programs, so Compose must not reject them.
+IGNORED = {"PORT", "STATIC_ROOT", "HAS_GATEWAY", "PYTHON", "XDG_DATA_HOME"}
 REJECTED = {"DATA_DIR", "REDIS_PORT"}
 
 
