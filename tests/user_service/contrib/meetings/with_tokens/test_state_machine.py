@@ -577,6 +577,8 @@ class MeetingMachine(RuleBasedStateMachine):
     def wait_until(self, minute):
         self.office.time_machine.move_to(from_epoch_minutes(minute))
         self.meetings = {kind: replace(model, now=self.office.now) for kind, model in self.meetings.items()}
+        if "poll" in self.meetings:
+            self.tell_left_out(self.office.emails)  # an entry that is now over has told them
         self.check([])
 
     @rule(name=st.sampled_from(USERS))
@@ -862,3 +864,19 @@ def test_invariants_hold_for_each_way_in_which_a_decline_of_a_poll_ends(open_off
     machine.reopen_and_schedule_the_poll(repeat, Time(1, 60, 60), insists=False)
     machine.say_i_can_come("Ben")
     assert machine.meetings["poll"].left == set()
+
+
+@pytest.mark.long
+def test_user_who_keeps_only_past_dates_is_told_each_new_time(open_office):
+    machine = MeetingMachine(open_office)
+    machine.set_quorum(True)
+    poll = machine.build("poll", "weekly", Time(1, 180, 60), {"Ben", "Cleo", GUEST})
+    machine.office.put_slot(machine.paths["poll"], poll)
+    machine.expect("poll", poll)
+    machine.book_in_browser("weekly", Time(0, 0, 90), 0)
+    machine.wait_until(poll.slot(3)[0] - 3 * 24 * 60)
+
+    for at in (Time(0, 15, 90), Time(0, 60, 30), Time(0, 15, 90)):
+        machine.move("poll", at, insists=False)
+        assert machine.get_left_out("Ben")
+    machine.rename("poll")
