@@ -1,5 +1,6 @@
 """Past bookings stay for BOOKING_DAYS. Redis ignores the tests' clock, so they read its time of expiry."""
 
+from dataclasses import replace
 from datetime import UTC, datetime, timedelta
 
 import pytest
@@ -41,6 +42,11 @@ def list_first_day(api_request):
 def get_days_kept(event_id):
     expiry = datetime.fromtimestamp(get_redis_connection().expiretime(keys.event(event_id)), UTC)
     return (expiry - END).days
+
+
+def without_stored_id(aggregate):
+    """Make an edit that is written, but does not count as a change."""
+    return aggregate.with_event(replace(aggregate.event, origin=replace(aggregate.event.origin, booking_id=None)))
 
 
 def run_worker():
@@ -88,7 +94,7 @@ def test_poll_is_still_kept_for_30_days(book_later, create_event, join, api_requ
 
 
 @pytest.mark.parametrize(("before", "after"), [(30, 400), (400, 60)])
-def test_worker_applies_the_setting_to_stored_bookings(book, settings, before, after):
+def test_worker_extends_stored_bookings_and_never_shortens_them(book, settings, before, after):
     settings.BOOKING_DAYS = before
     book("exam", hour(9))
     event_id = derive_booking_event_id("exam")
@@ -98,7 +104,27 @@ def test_worker_applies_the_setting_to_stored_bookings(book, settings, before, a
 
     run_worker()
 
-    assert (get_days_kept(event_id), store.get(event_id)) == (after, stored)
+    assert (get_days_kept(event_id), store.get(event_id)) == (400, stored)
+
+
+def test_archive_survives_a_forgotten_setting(book, settings, time_machine, api_request):
+    now = datetime.now(UTC)
+    start = (now - timedelta(days=500)).replace(minute=0, second=0, microsecond=0)
+    slot = {"start": start.isoformat(), "end": (start + timedelta(hours=1)).isoformat()}
+    settings.BOOKING_DAYS = 3650
+    time_machine.move_to(start - timedelta(days=1))
+    assert book("exam", slot).status_code == 201
+    time_machine.move_to(now)
+
+    settings.BOOKING_DAYS = 400
+    run_worker()
+    store.update(derive_booking_event_id("exam"), without_stored_id)
+    assert book("exam", slot).status_code == 200
+    settings.BOOKING_DAYS = 3650
+    run_worker()
+
+    page = api_request("GET", f"/bookings?attendees={ANN}&start={start.date()}&timezone=UTC").json()
+    assert [item["id"] for item in page["results"]] == ["exam"]
 
 
 def test_worker_restores_the_reservations_that_a_shorter_period_has_dropped(book, book_later, list_first_day, settings):

@@ -1,5 +1,6 @@
 """The layout of an event's Redis hash: its fields, and how they are decoded and written."""
 
+import time
 from collections.abc import Mapping, Sequence
 from datetime import timedelta
 from typing import Any
@@ -61,13 +62,16 @@ def build_save_commands(
     old: EventAggregate, new: EventAggregate, changed_fields: Mapping[str, bytes | None]
 ) -> list[Command]:
     key = keys.event(old.event.id)
-    return [
+    commands = [
         *(command("HDEL", key, name) for name, value in changed_fields.items() if value is None),
         *(command("HSET", key, name, value) for name, value in changed_fields.items() if value is not None),
         command("HINCRBY", key, REVISION_FIELD, new.revision - old.revision),
         command("HSET", key, _CHANGED_AT_FIELD, new.changed_at),
-        command("EXPIREAT", key, compute_expiry(new.event, new.changed_at, get_retention(new.event.id))),
     ]
+    expiry = compute_expiry(new.event, new.changed_at, get_retention(new.event.id))
+    if old.is_saved and expiry <= time.time():  # a longer BOOKING_DAYS has kept it, and a write must not delete it
+        return commands
+    return [*commands, command("EXPIREAT", key, expiry)]
 
 
 def if_revision_is(event_id: str, revision: int | str) -> Conditions:

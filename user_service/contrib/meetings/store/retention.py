@@ -1,4 +1,4 @@
-"""Bring the expiry of stored API bookings in line with BOOKING_DAYS."""
+"""Extend the expiry of stored API bookings to BOOKING_DAYS."""
 
 import logging
 import time
@@ -16,7 +16,10 @@ logger = logging.getLogger(__name__)
 
 
 def update_expiries(event_ids: Sequence[str]) -> list[EventAggregate]:
-    """Let these events expire as if they had been saved with today's settings. Return those that were found."""
+    """Keep these events at least as long as if they had been saved with today's settings. Return those that exist.
+
+    No expiry is brought forward: one start with a forgotten setting would delete the archive.
+    """
     event_keys = list(map(keys.event, event_ids))
     ttls = run_all([command("TTL", key) for key in event_keys])
     aggregates, writes = [], []
@@ -30,7 +33,7 @@ def update_expiries(event_ids: Sequence[str]) -> list[EventAggregate]:
             continue
         aggregates.append(aggregate)
         expiry = compute_expiry(aggregate.event, aggregate.changed_at, get_retention(event_id))
-        if abs(time.time() + ttl - expiry) > _CLOCK_TOLERANCE_SECONDS:
+        if expiry - (time.time() + ttl) > _CLOCK_TOLERANCE_SECONDS:
             expire = command("EXPIREAT", keys.event(event_id), expiry)
             writes.append(compare_and_set(if_revision_is(event_id, aggregate.revision), [expire]))
     if writes:
