@@ -15,6 +15,7 @@ from tests.support.store.crashes import Primaries, run_until_write, run_with_pau
 from user_service.contrib.meetings.tasks import sync_stalled_reservations
 
 DATES = ["03-04", "03-11", "03-18", "03-25", "04-01", "04-08", "04-15"]
+ONLY_IF_NEW = {"If-None-Match": "*"}
 
 
 def at(day, time="10:30"):
@@ -118,7 +119,7 @@ def test_series_without_another_date_is_canceled(api_request, book, move, agenda
 @pytest.mark.parametrize(
     ("fields", "status", "message"),
     [
-        ({"replaces": "2030-03-12"}, 400, "replaces: "),
+        ({"replaces": "2030-03-12"}, 400, "replaces: The series has no meeting on 2030-03-12"),
         ({"replaces": 5}, 400, "replaces: Write a date"),
         ({"booking": "single"}, 400, "replaces: "),
         ({"booking": "unknown"}, 404, "There is no such booking"),
@@ -131,6 +132,42 @@ def test_invalid_replacement_changes_nothing(book, move, agenda, fields, status,
 
     assert_problem(move("03-11", at("03-12"), **fields), status, message)
     assert agenda() == regular()
+
+
+@pytest.mark.usefixtures("seminar")
+def test_unknown_date_names_the_time_zone_of_the_series(move):
+    assert "Europe/Berlin" in move("03-12", {**at("03-13"), "timezone": "Australia/Sydney"}).json()["detail"]
+
+
+@pytest.mark.usefixtures("seminar")
+@pytest.mark.parametrize("day", ["03-04", "03-11"])
+def test_date_is_replaced_only_once(move, agenda, day):
+    move(day, at("03-12"))
+
+    rejected = move(day, at("03-13"), to="second")
+
+    assert_problem(rejected, 400, "replaces: The series already skips")
+    assert "omit `replaces`" in rejected.json()["detail"]
+    assert agenda() == sorted([*regular(without=[day]), "03-12T10:30"])
+
+
+@pytest.mark.usefixtures("seminar")
+def test_booking_replaces_only_one_date(book, move, agenda):
+    move("03-11", at("03-12"))
+    assert book("moved", at("03-13")).status_code == 200
+
+    assert_problem(move("03-18", at("03-19")), 400, "replaces: The booking with this id already replaces")
+    assert move("03-11", at("03-14")).status_code == 200
+    assert agenda() == sorted([*regular(without=["03-11"]), "03-14T10:30"])
+
+
+@pytest.mark.usefixtures("seminar")
+def test_precondition_rejects_all_but_a_repeat(book, move):
+    book("other", at("03-20"))
+    send = partial(move, "03-11", headers=ONLY_IF_NEW)
+
+    assert [send(at(day)).status_code for day in ("03-12", "03-12", "03-13")] == [201, 200, 412]
+    assert move("03-18", at("03-20"), to="other", headers=ONLY_IF_NEW).status_code == 412
 
 
 @pytest.mark.usefixtures("seminar")
@@ -191,10 +228,12 @@ def recover(time_machine):
     return recover
 
 
+@pytest.mark.parametrize("headers", [None, ONLY_IF_NEW])
 @pytest.mark.parametrize(("until", "remaining"), [("03-04", []), ("03-11", ["03-11T10:00"])])
-def test_repeat_finishes_a_move_that_died_at_any_write(book, move, agenda, recover, until, remaining):
+def test_repeat_finishes_a_move_that_died_at_any_write(book, move, agenda, recover, *, until, remaining, headers):
     book("seminar", FIRST, repeat="weekly", until=f"2030-{until}")
-    restore, send = Primaries([django_redis.get_redis_connection()]).snapshot(), partial(move, "03-04", at("03-04"))
+    restore = Primaries([django_redis.get_redis_connection()]).snapshot()
+    send = partial(move, "03-04", at("03-04"), headers=headers)
 
     interrupted = []
     for number in count(1):
@@ -231,13 +270,13 @@ def test_nobody_is_reserved_twice_once_each_killed_request_is_repeated(api_reque
         slot = at(rng.choice([day, day, *DATES[:4]]), rng.choice(["09:30", "10:00", "10:30", "12:00"]))
         attendees = rng.sample([ANN, BEN, RED], 2)
 
-        send = partial(move, day, slot, *attendees, to=name)
+        send = partial(move, day, slot, *attendees, to=name, headers=rng.choice([None, ONLY_IF_NEW]))
         run_until_write(send, rng.randint(1, 16))
         recover()
         status = send().status_code
 
         series_dates = [f"{start:%m-%d}" for start, _, booking in get_meetings(ANN) if booking == "seminar"]
-        assert status in (400, 404, 409) or (status in (200, 201) and day not in series_dates)
+        assert status in (400, 404, 409, 412) or (status in (200, 201) and day not in series_dates)
         for email in (ANN, BEN, RED):
             meetings = get_meetings(email)
             assert all(end <= start for (_, end, _), (start, _, _) in pairwise(meetings)), (step, meetings)

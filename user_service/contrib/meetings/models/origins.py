@@ -188,6 +188,8 @@ class ApiBooking(_Origin):
             `Event.creator_id`, this makes nobody an organizer.
         needed_attendee_count: Set while a deleted attendee has no substitute. It is a count and not a flag, so that it
             also ends if release 2.1 adds the substitute.
+        replaces: The date of a series that it was booked for, as the series' event id and the date. This tells a
+            repeated request from one that names another date.
     """
 
     rules: ClassVar[Rules] = Rules(
@@ -209,6 +211,7 @@ class ApiBooking(_Origin):
     invitation_timezone: str | None = None
     booked_by_id: str | None = None
     needed_attendee_count: int | None = None
+    replaces: str | None = None
 
     def to_poll(self, slot: Slot) -> Poll:
         """Return the poll about the UTC dates that this time touches.

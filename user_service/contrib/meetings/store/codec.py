@@ -67,6 +67,7 @@ EVENT_KEYS = {
     "booked_by": "booked_by_id",
     "needed": "needed_attendee_count",
     "metadata": "metadata",
+    "replaces": "replaces",
     "former_emails": "former_emails",
     "former_slot": "former_slot",
 }
