@@ -18,10 +18,11 @@ from common.api.validators import validate_path_param
 from common.domain.timezones import DEFAULT_TIMEZONE, get_timezone
 from user_service.access.models import Caller
 from user_service.access.services.scopes import require_any_scope
-from user_service.contrib.bookings import services
 from user_service.contrib.bookings.exceptions import UnknownBooking
 from user_service.contrib.bookings.permissions import WRITE_SCOPES, check_can_change_booking
 from user_service.contrib.bookings.serializers import BookingInputSerializer, BookingSerializer
+from user_service.contrib.bookings.services.attendees import find_local_timezone
+from user_service.contrib.bookings.services.lookups import get_booking
 from user_service.contrib.meetings.formatting import format_api_slot
 from user_service.contrib.meetings.models import EventAggregate
 from user_service.contrib.meetings.services.validation import build_field_error
@@ -38,7 +39,7 @@ def build_form_values(booking: EventAggregate) -> dict[str, Any]:
     values.pop("metadata", None)  # a form has no control for it, and a PUT without it keeps it
     if not values["buffer"]:
         del values["buffer"]  # any value would unfold the further fields
-    values["timezone"] = values.get("timezone") or services.find_local_timezone(values["attendees"])
+    values["timezone"] = values.get("timezone") or find_local_timezone(values["attendees"])
     return _localize(values)
 
 
@@ -58,7 +59,7 @@ def build_draft(caller: Caller, booking_id: str, query: QueryDict) -> dict[str, 
             raise build_field_error(DRAFT_PARAM, "This is a series. Open it, and change one of its dates.", "invalid")
         return _localize(build_form_values(booking) | {name: sent[name] for name in _SLOT_FIELDS if name in sent})
     with suppress(UnknownBooking):
-        services.get_booking(caller, booking_id)
+        get_booking(caller, booking_id)
         raise build_field_error(DRAFT_PARAM, "This id has a booking now. To make another, open Bookings.", "invalid")
     if "booking" in sent:
         return _build_replacement(_get_booking_to_change(caller, sent["booking"]), sent)
@@ -66,7 +67,7 @@ def build_draft(caller: Caller, booking_id: str, query: QueryDict) -> dict[str, 
 
 
 def _get_booking_to_change(caller: Caller, booking_id: str) -> EventAggregate:
-    booking = services.get_booking(caller, booking_id)
+    booking = get_booking(caller, booking_id)
     check_can_change_booking(caller, booking)
     return booking
 

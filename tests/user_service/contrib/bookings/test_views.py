@@ -20,7 +20,7 @@ from tests.support.api.threads import call_concurrently
 from tests.support.meetings.events import ALWAYS, ANN, BEN, FIRST, MONDAY, RED, SEMINAR, hour
 from tests.support.store.round_trips import count_round_trips
 from tests.support.system import commands
-from user_service.contrib.bookings.services import booking_event_id
+from user_service.contrib.bookings.services.lookups import booking_event_id
 from user_service.contrib.meetings.formatting import format_utc
 from user_service.contrib.meetings.services.reserved_time import hold_reservations
 from user_service.contrib.meetings.tasks import sync_stalled_reservations

@@ -17,7 +17,7 @@ from tests.support.system.servers import Service
 from user_service.access.authentication import authenticate_token
 from user_service.access.models import Scope
 from user_service.access.services.tokens import start_session
-from user_service.contrib.bookings.services import renew_feed_secret
+from user_service.contrib.bookings.services.feeds import renew_feed_secret
 from user_service.contrib.pages.cookies import KEY_COOKIE
 from user_service.store import keys, users
 

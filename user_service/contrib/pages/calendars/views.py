@@ -18,7 +18,7 @@ from common.web.security import CSP_SELF, set_security_headers
 from common.web.views import PageView, format_exception
 from user_service.access.permissions import is_owner
 from user_service.contrib.bookings.links import build_feed_url
-from user_service.contrib.bookings.services import renew_feed_secret
+from user_service.contrib.bookings.services.feeds import renew_feed_secret
 from user_service.contrib.calendars import services as calendar_services
 from user_service.contrib.calendars import store as calendar_store
 from user_service.contrib.calendars.connect import services as connections

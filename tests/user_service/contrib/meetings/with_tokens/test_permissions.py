@@ -14,7 +14,8 @@ from tests.support.scheduling.reference_model import minute
 from tests.support.system.commands import call
 from user_service.access.models import DEFAULT_SCOPES, Caller
 from user_service.contrib.bookings.exceptions import UnknownBooking
-from user_service.contrib.bookings.services import get_booking_to_ignore, get_feed_bookings
+from user_service.contrib.bookings.services.feeds import get_feed_bookings
+from user_service.contrib.bookings.services.lookups import get_booking_to_ignore
 from user_service.contrib.events.serializers.participants import ParticipantSerializer
 from user_service.contrib.events.services.events import delete_event
 from user_service.contrib.events.services.scheduling import build_rescheduled

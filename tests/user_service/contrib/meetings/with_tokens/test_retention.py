@@ -9,7 +9,7 @@ from tests.support.config.timezone_rules import use_rules
 from tests.support.meetings.meeting_model import TIMEZONE
 from tests.support.pages.page_bookings import booking_url, read_dates, submit
 from tests.support.system import commands
-from user_service.contrib.bookings.services import booking_event_id
+from user_service.contrib.bookings.services.lookups import booking_event_id
 from user_service.contrib.meetings import store
 from user_service.store import keys
 

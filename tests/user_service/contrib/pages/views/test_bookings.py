@@ -346,7 +346,7 @@ def test_deleted_user_leaves_the_meeting(organizer: Client, attendees: Any, api_
 def test_page_booking_is_in_the_feed_but_not_in_the_api_list(
     organizer: Client, attendees: Any, api_request: Any
 ) -> None:
-    from user_service.contrib.bookings.services import renew_feed_secret  # noqa: PLC0415  needs the settings
+    from user_service.contrib.bookings.services.feeds import renew_feed_secret  # noqa: PLC0415  needs the settings
     from user_service.store import users  # noqa: PLC0415
 
     book(organizer, attendees)
