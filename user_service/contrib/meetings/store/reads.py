@@ -18,16 +18,22 @@ from user_service.store.connection import command, group_by_slot, run_all, scan,
 _EVENTS_PER_BATCH = 26  # a page of 100, and the event that shows whether another page follows, take four batches
 _EVENTS_PER_SEARCH = 200  # that one script reads, while Redis serves nobody else
 
-# Returns the keys of the hashes that have one of the JSON strings in ARGV[1], which are on separate lines and without
-# their quotation marks. Splitting the stored JSON at those marks is faster than decoding it.
+# Returns the keys of the hashes that contain one of the JSON strings on the lines of ARGV[1]. Searching for each is
+# fastest for a few. For more, it splits the stored JSON at its unescaped quotation marks, and looks up the pieces.
 _CONTAINS_SCRIPT = r"""
-local function split(json, pattern) return string.gmatch(string.gsub(json, '\\"', '\1'), pattern) end
-local is_wanted, found = {}, {}
-for text in split(ARGV[1], '[^\n]+') do is_wanted[text] = true end
-for _, key in ipairs(KEYS) do
-    for text in split(table.concat(redis.call('HVALS', key)), '[^"]+') do
-        if is_wanted[text] then table.insert(found, key) break end
+local function split(json) return string.gmatch(string.gsub(json, '\\"', '\1'), '[^"]+') end
+local wanted, is_wanted, found = {}, {}, {}
+for line in string.gmatch(ARGV[1], '[^\n]+') do table.insert(wanted, line) end
+for piece in split(ARGV[1]) do is_wanted[piece] = true end
+local function has_any(json)
+    if #wanted > 16 then
+        for piece in split(json) do if is_wanted[piece] then return true end end
+    else
+        for _, line in ipairs(wanted) do if string.find(json, line, 1, true) then return true end end
     end
+end
+for _, key in ipairs(KEYS) do
+    if has_any(table.concat(redis.call('HVALS', key))) then table.insert(found, key) end
 end
 return found
 """
@@ -103,7 +109,7 @@ def get_revisions(event_ids: Sequence[str]) -> dict[str, int | None]:
 
 def find_containing(event_ids: Sequence[str], values: Collection[str]) -> set[str]:
     """Return those events in which any stored string equals one of `values`. Redis searches, so this loads no event."""
-    wanted = b"\n".join(orjson.dumps(value)[1:-1] for value in values)
+    wanted = b"\n".join(map(orjson.dumps, values))
     groups = group_by_slot([keys.event(event_id) for event_id in event_ids])
     batches = (batch for group in groups for batch in batched(group, _EVENTS_PER_SEARCH, strict=False))
     replies = run_all([script(_CONTAINS_SCRIPT, batch, wanted) for batch in batches])

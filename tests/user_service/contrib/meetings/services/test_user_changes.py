@@ -186,12 +186,14 @@ def test_long_list_is_not_sent_to_redis_with_every_event(book):
 
 
 @pytest.mark.parametrize("email", ['"a,b"@example.org', r'"a\"b\\"@example.org', "a@müller.example"])
-def test_deletion_finds_an_email_that_has_unusual_characters(book, create_user, email):
+@pytest.mark.parametrize("guests", [[], [f"guest{number}@example.org" for number in range(20)]], ids=["one", "many"])
+def test_deletion_finds_an_email_that_has_unusual_characters(book, create_user, email, guests):
     create_user(email, name="Odd", availability=ALWAYS)
     assert book("focus", hour(9), email, title='5" of \\').status_code == 201
 
-    assert call("delete_user", email, "--yes").code == 0
+    assert store.find_containing([derive_booking_event_id("focus")], [email, *guests])
 
+    assert call("delete_user", email, *guests, "--yes").out.endswith(f"deleted {email}\n")
     assert django_redis.get_redis_connection().keys(keys.EVENT_PATTERN) == []
 
 
