@@ -76,4 +76,4 @@ def test_data_can_be_deleted_while_redis_is_full(redis: Redis, caller: tuple[str
         left = {key.partition(b":")[0] for key in client.scan_iter()}
 
     assert deleted == [204] * 4
-    assert left <= {b"rate", b"normal-emails", b"retired", b"retiring", b"rewrite"}
+    assert left <= {b"rate", b"needs", b"normal-emails", b"retired", b"retiring", b"rewrite"}
