@@ -189,12 +189,13 @@ def _build_name_lists(common_time: CommonTime, hour: Hour, optional: set[str], m
     if missing and include_names:
         sections.append((gettext("Not free"), missing))
 
+    optional_template = gettext("%(name)s (optional)")
     name_lists = []
     for title, attendees in sections:
         display_names = get_display_names(index.to_emails(attendees), common_time.names) if include_names else {}
         emails = list(display_names)[:max_names]
         for email in optional.intersection(emails):
-            display_names[email] = gettext("%(name)s (optional)") % {"name": display_names[email]}
+            display_names[email] = optional_template % {"name": display_names[email]}
         if attendees == hour.partly:
             minutes = hour.count_minutes(index, index.to_bitmask(emails))
             template = gettext("%(name)s (%(minutes)s minutes)")
