@@ -70,6 +70,7 @@ class Meeting:
     invited: frozenset = frozenset()
     left: frozenset = frozenset()
     unasked: frozenset = frozenset()  # those who have `left` a poll at another time than it has now
+    left_at: dict = field(default_factory=dict)  # for each person, the meetings when they last `left`
     unsubscribed: frozenset = frozenset()
     declined: frozenset = field(default=frozenset())  # pairs of a name and a period
 
@@ -164,7 +165,14 @@ class Meeting:
         }
         silent = {(name, period) for name, period in self.declined if name in self.unsubscribed}
         canceled = {(name, period) for name, period in silent if period in self.moved and period in skipped}
-        return replace(new, declined=frozenset(declined | canceled))
+        new = replace(new, declined=frozenset(declined | canceled))
+        return new.end_declines() if self.kind == "poll" else new
+
+    def end_declines(self):
+        """A poll leaves out those who have declined none of its present time."""
+        time = set().union(*map(minutes, self.meetings))
+        ended = {name for name in self.left - self.unasked if not any(minutes(at) & time for at in self.left_at[name])}
+        return replace(self, unasked=self.unasked | ended)
 
     def cancel(self):
         return self.reschedule(skipped=frozenset(PERIODS))
@@ -179,10 +187,7 @@ class Meeting:
         return replace(self, declined=self.declined | {(name, period) for name in names})
 
     def move(self, at):
-        """Move the series. If no regular date overlaps its old time, that ends the declines of the whole series.
-
-        A booking then invites those people again, and a poll leaves them out.
-        """
+        """Move the series. If no regular date overlaps its old time, a booking invites those who have `left` again."""
         new = self.reschedule(time=at)
         if any(minutes(self.slot(period, self.time)) & minutes(new.slot(period)) for period in new.regular):
             return new
@@ -191,11 +196,11 @@ class Meeting:
             if new.slot(period) in self.moved.values():  # it keeps the time that they declined
                 new = new.decline_date(period, self.left - silent)
         if self.kind == "poll":
-            return replace(new, left=self.left | silent, unasked=self.left | silent)
+            return replace(new, left=self.left | silent, unasked=new.unasked | (silent - self.left))
         return replace(new, left=frozenset(silent))
 
     def decline(self, name):
-        return replace(self, left=self.left | {name})
+        return replace(self, left=self.left | {name}, left_at=self.left_at | {name: self.meetings})
 
     def add(self, name):
         declined = frozenset(pair for pair in self.declined if pair[0] != name)

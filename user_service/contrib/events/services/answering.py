@@ -1,6 +1,6 @@
 """Save an answer to a poll. The rules of who owns it are in `meetings/services/ownership.py`."""
 
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from dataclasses import replace
 from datetime import datetime
 from functools import cache, partial
@@ -34,6 +34,7 @@ from user_service.contrib.meetings.models import (
 )
 from user_service.contrib.meetings.models.attendance import add_meeting_hours
 from user_service.contrib.meetings.models.change_rules import Gains, IfBusy
+from user_service.contrib.meetings.models.reopening import get_former_decliners
 from user_service.contrib.meetings.permissions import Credentials, RateLimit
 from user_service.contrib.meetings.services.availability import get_double_bookings
 from user_service.contrib.meetings.services.changes import change_meeting
@@ -200,7 +201,9 @@ def _save(
             participant = _with_former_subscription(aggregate, participant)
         if if_free and aggregate.event.series:
             raise build_field_error("if_free", SERIES_NOT_CHECKED_MESSAGE, "one_of")
-        return _put_participant(aggregate, existing, replace(participant, name=name), now)
+        participant = replace(participant, name=name)
+        replaced = _get_replaced_records(aggregate, participant, credentials)
+        return _put_participant(aggregate, existing, participant, replaced, now)
 
     if if_free:
         old, new = change_meeting(event_id, edit, IfBusy.REJECT, get_gains=_get_response_gains)
@@ -258,10 +261,32 @@ def _with_former_subscription(aggregate: EventAggregate, participant: Participan
     return participant
 
 
+def _get_replaced_records(
+    aggregate: EventAggregate, participant: Participant, credentials: Credentials
+) -> list[Participant]:
+    """Return the left-out answers that have the owner or the name of this one. Raise NameTaken for someone else's."""
+    replaced = []
+    for normalized_name, absent in get_former_decliners(aggregate).items():
+        if absent.owner and absent.owner == participant.owner:
+            replaced.append(absent)
+        elif normalized_name == normalize_name(participant.name):
+            if not (credentials.is_organizer(aggregate.event) or credentials.is_participant(absent)):
+                raise NameTaken(absent.name)
+            replaced.append(absent)
+    return replaced
+
+
 def _put_participant(
-    aggregate: EventAggregate, existing: Participant | None, participant: Participant, now: datetime
+    aggregate: EventAggregate,
+    existing: Participant | None,
+    participant: Participant,
+    replaced: Sequence[Participant],
+    now: datetime,
 ) -> EventAggregate:
-    """Return the aggregate with `participant` in place of `existing`. Renamed or added again, they stay required."""
+    """Return the aggregate with `participant` in place of `existing`, and of the `replaced` absent records.
+
+    Renamed or added again, they stay required.
+    """
     stored_name = next((name for name, other in aggregate.participants.items() if other is existing), "")
     new_name = aggregate.resolve_name(participant.name)
     if existing and stored_name != new_name:
@@ -273,9 +298,10 @@ def _put_participant(
     was_required = declined.was_required if declined else stored_name in aggregate.event.required_names
     remaining = aggregate.without_participant(stored_name)
     required_names = set(remaining.event.required_names) - {new_name}
-    if was_required:
+    if was_required or any(absent.was_required for absent in replaced):
         required_names.add(new_name)
-    event = remaining.event.with_required_names(required_names)
+    absent_records = tuple(absent for absent in remaining.event.absent_records if absent not in replaced)
+    event = replace(remaining.event.with_required_names(required_names), absent_records=absent_records)
     return replace(remaining, event=event, participants={**remaining.participants, new_name: participant})
 
 

@@ -39,15 +39,12 @@ class Week:
     Attributes:
         seen: The hours that the poll had when it was answered. Without any, its current ones. The poll reveals nothing
             about other hours.
-        can_return: Its owner has declined the poll's meeting, and has not deleted the answer. Before 2.2, nothing told
-            the two apart. For marks, `Marks.declined` says this.
         leftovers: Stored fields of the marks that it replaced in a release which did not know them. They are written
             back, and never read.
     """
 
     owner: Owner
     seen: LocalHours = field(default_factory=lambda: LocalHours({}, DEFAULT_TIMEZONE))
-    can_return: bool = False
     leftovers: Mapping[str, Any] = field(default_factory=dict)
 
     @property
@@ -102,8 +99,7 @@ def encode_answer(answer: Answer) -> dict[str, Any]:
     owner_id, email = answer.owner or ("", "")
     if isinstance(answer, Week):
         hours = _encode_hours(answer.seen.hours)
-        data = {"timezone": answer.timezone, "hours": hours, "email": email, "user_id": owner_id}
-        return {**data, "can_return": answer.can_return or None, **answer.leftovers}
+        return {"timezone": answer.timezone, "hours": hours, "email": email, "user_id": owner_id, **answer.leftovers}
     offered_hours, offered_timezone = answer.offered or ({}, "")
     return {
         "timezone": answer.timezone,
@@ -126,8 +122,7 @@ def pop_answer(data: dict[str, Any]) -> Answer:
     owner_email = data.pop("owner_email", "")  # never a leftover, which a user's deletion would miss
     if email:
         leftovers = {key: data.pop(key) for key in _MARKS_ONLY_KEYS if key in data}
-        seen, can_return = LocalHours(hours, timezone), data.pop("can_return", False)
-        return Week(owner=Owner(user_id, email), seen=seen, can_return=can_return, leftovers=leftovers)
+        return Week(owner=Owner(user_id, email), seen=LocalHours(hours, timezone), leftovers=leftovers)
     owner = Owner(owner_id, owner_email) if (owner_id := data.pop("owner", "")) else None
     if data.keys().isdisjoint(_MARKS_ONLY_KEYS):  # most marks have none, and every read decodes them all
         return Marks(owner=owner, hours=hours, timezone=timezone)

@@ -201,8 +201,8 @@ def reschedule(
         if has_declined_only_meeting:
             new = withdraw(new, replace(participant, absences=()))
         elif has_left and has_moved:
-            new = withdraw(new, participant)
-    if has_moved and event.poll:
+            new = withdraw(new, participant, has_declined=not event.poll)
+    if event.poll:
         return end_declines(new)
 
     moved_slots = {moved.slot for moved in old.event.moved_dates.values()}
@@ -348,7 +348,10 @@ def change_timezone(aggregate: EventAggregate, old: Event) -> EventAggregate:
     event = replace(aggregate.event, slot=old.slot and localize(old.slot), past_schedules=past_schedules)
     if event.poll and (former_slot := event.poll.former_slot):
         event = replace(event, origin=replace(event.poll, former_slot=localize(former_slot)))
-    aggregate = aggregate.with_event(event)
+    aggregate = aggregate.with_event(event).map_participants(
+        lambda participant: replace(participant, declined_slots=tuple(map(localize, participant.declined_slots)))
+    )
+    event = aggregate.event
     if not (event.slot and event.series):
         return aggregate
     repeat, until, skipped, _ = event.series  # only a poll can change its time zone, and it has no moved dates

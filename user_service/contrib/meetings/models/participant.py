@@ -29,7 +29,7 @@ _STORED_KEYS = (
     *("timezone", "hours", "if_needed", "asked", "asked_in", "email", "user_id"),
     *("owner", "owner_email", "own_hours", "own_hours_in"),
     *("former_name", "mailbox", "language", "absences", "declined_hours", "unreserved"),
-    *("unsubscribed", "unsubscribed_at", "optional", "required", "can_return"),
+    *("unsubscribed", "unsubscribed_at", "optional", "required", "declined_slots"),
 )
 # The attribute that each key holds, except for those of the answer.
 _ATTRIBUTES = {
@@ -45,6 +45,7 @@ _ATTRIBUTES = {
     "unsubscribed_at": "unsubscribed_at",
     "optional": "is_optional",
     "required": "was_required",
+    "declined_slots": "declined_slots",
 }
 
 
@@ -62,6 +63,8 @@ class Participant:
         unsubscribed_at: When they unsubscribed, in seconds since the epoch. Earlier releases did not store it.
         is_optional: A page booking takes place without them if they are not free.
         was_required: In the record of a decline: the poll required them, and does again if they return.
+        declined_slots: In the record of a decline: the poll's meetings at that time. Empty if its author has deleted
+            the answer, or declined before 2.2.
         unknown_fields: Fields that another release stored. They are written back, and never shown.
     """
 
@@ -78,6 +81,7 @@ class Participant:
     unsubscribed_at: int | None = None
     is_optional: bool = False
     was_required: bool = False
+    declined_slots: Intervals = ()
     unknown_fields: dict[str, Any] = field(default_factory=dict)
 
     def encode(self) -> bytes:
@@ -96,6 +100,7 @@ class Participant:
         values["responded_at"] = datetime.fromisoformat(values["responded_at"])
         values["absences"] = tuple(map(date.fromisoformat, values.get("absences", ())))
         values["unreserved"] = tuple(map(tuple, values.get("unreserved", ())))
+        values["declined_slots"] = tuple(map(tuple, values.get("declined_slots", ())))
         return cls(unknown_fields=data, **values)
 
     @property

@@ -8,8 +8,8 @@ never returns unasked, because its user may have stopped sharing it. Nor does an
 from dataclasses import replace
 
 from common.domain import week
+from common.domain.intervals import intersect
 from user_service.contrib.meetings.models.aggregate import EventAggregate
-from user_service.contrib.meetings.models.answers import Week
 from user_service.contrib.meetings.models.attendance import add_meeting_hours
 from user_service.contrib.meetings.models.event import Event
 from user_service.contrib.meetings.models.participant import MAX_PARTICIPANTS, Participant
@@ -18,26 +18,23 @@ from user_service.contrib.meetings.models.times import Hours
 
 def as_returnable(event: Event, participant: Participant) -> Participant:
     """Return the record of a participant who declines the event's meetings, which may move before it is reopened."""
-    answer = participant.answer
     if event.poll is None:
         return participant
-    if isinstance(answer, Week):
-        return participant.with_answer(replace(answer, can_return=True))
-    declined = add_meeting_hours({}, event, event.meetings, answer.timezone)
-    return participant.with_answer(replace(answer, declined=declined))
+    record = replace(participant, declined_slots=tuple(event.meetings))
+    if marks := record.marks:
+        declined = add_meeting_hours({}, event, event.meetings, marks.timezone)
+        return record.with_answer(replace(marks, declined=declined))
+    return record
 
 
 def as_unreturnable(participant: Participant) -> Participant:
     """Undo `as_returnable`."""
-    answer = participant.answer
-    if isinstance(answer, Week):
-        return participant.with_answer(replace(answer, can_return=False))
-    return participant.with_answer(replace(answer, declined={}))
+    marks = participant.marks
+    return replace(participant, answer=replace(marks, declined={}) if marks else participant.answer, declined_slots=())
 
 
 def is_returnable(absent: Participant) -> bool:
-    answer = absent.answer
-    return answer.can_return if isinstance(answer, Week) else bool(answer.declined)
+    return bool(absent.marks.declined if absent.marks else absent.declined_slots)
 
 
 def without_return(aggregate: EventAggregate, name: str) -> EventAggregate:
@@ -55,8 +52,12 @@ def get_former_decliners(aggregate: EventAggregate) -> dict[str, Participant]:
 
 
 def end_declines(moved: EventAggregate) -> EventAggregate:
-    """Leave out those who have declined a poll that has `moved` away from the declined time."""
-    left_out_names = {absent.name for absent in moved.absent_participants.values() if is_returnable(absent)}
+    """Leave out those whose declined time no meeting of the `moved` poll overlaps."""
+    left_out_names = {
+        absent.name
+        for absent in filter(is_returnable, moved.absent_participants.values())
+        if absent.declined_slots and not intersect(absent.declined_slots, moved.event.meetings)
+    }
     withdrawn_names = tuple(name for name in moved.event.withdrawn_names if name not in left_out_names)
     return moved.with_event(replace(moved.event, withdrawn_names=withdrawn_names))
 
@@ -72,7 +73,7 @@ def reopen(old: EventAggregate, event: Event) -> EventAggregate:
             hours, if_needed = _subtract(marks.hours, marks.declined), _subtract(marks.if_needed, marks.declined)
             new = new.with_returned(absent.with_answer(replace(marks, hours=hours, if_needed=if_needed)))
         elif absent.is_user and absent.owner not in answered_owners:
-            weeks.append(replace(absent, absences=(), was_required=False))
+            weeks.append(replace(absent, absences=()))
     new = new.map_participants(lambda participant: replace(as_unreturnable(participant), absences=()))
     return new.with_event(replace(new.event, absent_records=tuple(weeks)))
 

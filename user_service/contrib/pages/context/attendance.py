@@ -14,6 +14,7 @@ from user_service.contrib.meetings.permissions import Credentials
 from user_service.contrib.meetings.services.rsvp import can_attend, get_attendee_conflicts
 from user_service.contrib.notifications.services.recipients import get_recipient_timezone
 from user_service.contrib.pages.context.dates import DateList, build_date_list
+from user_service.contrib.pages.context.former_time import format_former_time
 from user_service.contrib.pages.context.reservations import (
     LeftOutNotice,
     build_left_out_notice,
@@ -48,8 +49,8 @@ def build_attendance_context(
     timezone_name = get_recipient_timezone(aggregate, email) or event.timezone
 
     attendees, now = [], timezone.now()
+    tz = timezones.get_timezone(timezone_name)
     if event.upcoming_meetings(now):
-        tz = timezones.get_timezone(timezone_name)
         for participant in participants:
             if participant in get_former_decliners(aggregate).values():
                 left_out = build_left_out_notice(aggregate, participant, credentials, tz, now)
@@ -70,6 +71,7 @@ def build_attendance_context(
         "title": event.title,
         "event": event,
         "summary": replace(build_summary(aggregate, timezone_name), title="", place=""),  # these are above it
+        "former_time": format_former_time(event, tz, now),
         "attendees": attendees,
         "names": names,
         "names_text": format_truncated_list(names) if names else "",

@@ -54,7 +54,7 @@ def build_participant_rows(
     organizer = get_verified_organizer(aggregate)
     is_organizer = credentials.is_organizer(event)
     dates = [day for day in get_upcoming_dates(event, tz, now) if day.has_meeting] if event.series else []
-    namesakes = find_namesakes([*aggregate.participants, *aggregate.absent_participants]) if is_organizer else set()
+    namesake_emails = get_namesake_emails(aggregate) if is_organizer else {}
 
     rows = []
     for normalized_name, participant in aggregate.participants.items():
@@ -70,8 +70,8 @@ def build_participant_rows(
         is_undelivered = participant.name in undelivered_names
 
         labels = []
-        if normalized_name in namesakes and participant.is_user and owns_email(participant):
-            labels.append(participant.email)
+        if email := namesake_emails.get(participant.name):
+            labels.append(email)
         if participant is organizer:
             labels.append(gettext("Organizer"))
         elif event.is_booking and not (declined_dates or conflict_label or is_undelivered or is_visiting_organizer):
@@ -100,6 +100,13 @@ def build_participant_rows(
             )
         )
     return rows
+
+
+def get_namesake_emails(aggregate: EventAggregate) -> dict[str, str]:
+    """Return the emails of users who have the same name, by display name. Only the organizer may see them."""
+    everyone = {**aggregate.participants, **aggregate.absent_participants}
+    namesakes = (everyone[name] for name in find_namesakes(everyone))
+    return {namesake.name: namesake.email for namesake in namesakes if namesake.is_user and owns_email(namesake)}
 
 
 def _format_conflict(event: Event, meetings: Sequence[Slot], tz: ZoneInfo) -> str:

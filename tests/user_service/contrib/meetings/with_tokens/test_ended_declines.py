@@ -162,6 +162,56 @@ def test_decline_holds_while_the_meeting_overlaps(poll, declined, take_emails):
     assert "You declined this meeting." in read_text(open_browser().get(declined))
 
 
+@both_answers
+def test_decline_ends_when_small_moves_have_left_the_declined_time(poll, declined, take_emails):
+    poll.schedule(**at("09:30", "10:30"))
+    poll.schedule(**at("10:00", "11:00"))
+
+    assert [email["Subject"] for email in take_emails()] == [SUBJECT]
+    assert WITHOUT in read_text(open_browser().get(declined))
+
+
+@both_answers
+def test_decline_holds_through_a_jump_within_the_declined_time(poll, declined, take_emails):
+    poll.schedule(**at("09:00", "09:30"))
+    poll.schedule(**at("09:30", "10:00"))
+
+    assert take_emails() == []
+    assert "You declined this meeting." in read_text(open_browser().get(declined))
+
+
+def test_declined_day_keeps_its_date_in_another_time_zone(api_request, ann):
+    days = {"dates": ["2030-01-07", "2030-01-08"], "start": "00:00", "end": "24:00", "duration": 1440}
+    created = api_request("POST", "/events", ann, {"title": "Trip", "timezone": "UTC", **days}).json()
+    path, key = f"/events/{created['id']}", created["key"]
+    ben = api_request("PUT", f"{path}/people/Ben", None, {"intervals": []}).json()["key"]
+    api_request("PUT", f"{path}/slot", key, {"start": "2030-01-07T00:00Z", "end": "2030-01-08T00:00Z"})
+    open_browser(ben).post(f"/event/{created['id']}/people", {"remove": "Ben", "sure": "remove"})
+    api_request("PATCH", path, key, {"timezone": "Europe/Berlin"})
+    assert store.get(created["id"]).event.withdrawn_names == ("Ben",)
+
+    api_request("PUT", f"{path}/slot", key, {"start": "2030-01-07T23:00Z", "end": "2030-01-08T23:00Z"})
+
+    assert store.get(created["id"]).event.withdrawn_names == ()
+
+
+@both_answers
+@pytest.mark.parametrize("is_moved", [False, True])
+@pytest.mark.usefixtures("declined")
+def test_she_can_delete_the_answer_after_declining(api_request, poll, dora, take_emails, is_moved):
+    if is_moved:
+        poll.schedule(**LATER)
+        take_emails()
+
+    statuses = [api_request("DELETE", f"/events/{poll.id}/people/Dora", key).status_code for key in (BEN, dora, dora)]
+
+    assert statuses == [404, 204, 404]
+    assert ("Dora" in repr(poll.stored)) != is_moved  # the organizer still sees a decline
+    poll.schedule(**at("10:00", "11:00"))
+    poll.call("DELETE", "/slot")
+    assert (take_emails(), "Dora" in repr(poll.stored)) == ([], False)
+
+
 def test_guest_is_told_and_joins_even_if_nobody_else_gets_emails(api_request, ann, take_emails):
     poll = Poll(api_request, ann)
     subscribe(poll.id, Subscription(BENS_ADDRESS, poll.stored.get_participant("Ben").key_digest, 0, "de"))
@@ -178,6 +228,17 @@ def test_guest_is_told_and_joins_even_if_nobody_else_gets_emails(api_request, an
     assert "You are attending again." in read_text(page)
     [interval] = api_request("GET", f"/events/{poll.id}/people/Ben", BEN).json()["intervals"]
     assert (interval["start"], interval["end"]) == ("11:00", "12:00")
+
+
+@both_answers
+@pytest.mark.usefixtures("declined")
+def test_organizer_sees_the_email_of_a_namesake_who_has_declined_with_her_week(poll, answer):
+    assert DORA not in read_text(open_browser(poll.key).get(poll.path))
+
+    poll.call("PUT", "/people/Dora (2)", {"intervals": []})
+
+    assert (f"Dora {DORA} Declined" in read_text(open_browser(poll.key).get(poll.path))) == (answer == "week")
+    assert DORA not in read_text(open_browser(BEN).get(poll.path))
 
 
 def test_decline_and_move_within_seconds_are_one_email_with_the_new_time(poll, phone, take_emails):
@@ -257,6 +318,83 @@ def test_week_stays_out_of_a_reopened_poll_and_she_is_told_its_next_time(api_req
     assert ([email["Subject"] for email in take_emails()], get_reserved(poll)) == ([SUBJECT], [])
     press(phone, phone.get(poll.path), "I can come")
     assert get_reserved(poll) == ["07 11:00-12:00"]
+
+
+@with_week
+@pytest.mark.usefixtures("declined")
+def test_notice_does_not_call_the_declined_time_new(poll, take_emails):
+    poll.call("DELETE", "/slot")
+    poll.schedule()
+
+    [email] = take_emails()
+
+    assert "This meeting takes place without you." in get_text(email)
+    assert "new time" not in get_text(email)
+
+
+@both_answers
+def test_her_link_says_that_the_time_was_canceled(poll, declined):
+    poll.schedule(**LATER)
+    assert "canceled." not in read_text(open_browser().get(declined)).split("If you unsubscribe")[0]
+
+    poll.call("DELETE", "/slot")
+
+    assert re.search("The scheduled time was canceled. Previously: .*11:00", read_text(open_browser().get(declined)))
+
+
+@with_week
+@pytest.mark.usefixtures("declined")
+def test_guest_cannot_take_the_name_of_her_week(api_request, poll, take_emails):
+    poll.call("DELETE", "/slot")
+    before = poll.stored
+
+    assert api_request("PUT", f"/events/{poll.id}/people/dora", None, {"intervals": []}).status_code == 403
+    for browser in (open_browser(), open_browser(BEN)):
+        form = read_form(browser.get(poll.path)) | {"name": "Dora", "free": "monday.11", "sure": "renamed"}
+        assert "Dora has answered already. If that is you, log in" in read_text(browser.post(poll.path, form))
+
+    assert poll.stored == before
+    poll.schedule(**LATER)
+    assert [email["Subject"] for email in take_emails()] == [SUBJECT]
+
+
+@with_week
+@pytest.mark.parametrize("name", ["Dora", "D."])
+@pytest.mark.usefixtures("declined")
+def test_her_week_does_not_outlast_a_new_answer_that_she_removes(poll, phone, take_emails, name):
+    poll.call("DELETE", "/slot")
+    save(phone, poll.path, free="monday.11", name=name, sure="renamed")
+    decline(poll, phone, name)
+
+    poll.schedule(**LATER)
+
+    assert (take_emails(), poll.stored.event.absent_records) == ([], ())
+
+
+@with_week
+@pytest.mark.usefixtures("declined")
+def test_she_can_delete_her_week_from_a_reopened_poll(poll, dora):
+    poll.call("DELETE", "/slot")
+
+    poll.call("DELETE", "/people/Dora", key=dora)
+
+    assert "Dora" not in repr(poll.stored)
+
+
+@with_week
+@pytest.mark.parametrize("new_name", ["", "Dora", "D."])
+def test_she_is_required_again_after_a_reopening(poll, phone, new_name):
+    poll.call("PATCH", "", {"required_people": ["Dora"]})
+    decline(poll, phone)
+    poll.call("DELETE", "/slot")
+
+    if new_name:
+        save(phone, poll.path, free="monday.11", name=new_name, sure="renamed")
+    else:
+        poll.schedule(**LATER)
+        press(phone, phone.get(poll.path), "I can come")
+
+    assert poll.stored.event.required_names == (new_name.lower() or "dora",)
 
 
 @with_week

@@ -504,7 +504,7 @@ class MeetingMachine(RuleBasedStateMachine):
             self.say_i_can_come(name)
         elif old:
             has_left = name in old.left
-            new = replace(old, left=old.left ^ {name})
+            new = replace(old, left=old.left - {name}) if has_left else old.decline(name)
             expected = self.as_undo(old, name).decline_if_busy(new)
             response = self.office.use_link(name, self.paths[kind], **{"rejoin" if has_left else "remove": name})
             assert response.status_code == (200 if expected else 409)
@@ -848,8 +848,9 @@ def test_invariants_hold_for_each_way_in_which_a_decline_of_a_poll_ends(open_off
         machine.decline_or_undo("poll", name)
     machine.move("poll", Time(1, 15, 60), insists=False)
     assert machine.meetings["poll"].unasked == set()
-    machine.move("poll", Time(0, 180, 60), insists=False)
+    machine.move("poll", Time(1, 60, 60), insists=False)
     assert machine.meetings["poll"].unasked == set(names)
+    machine.move("poll", Time(0, 180, 60), insists=False)
     machine.change_email("Ben")
     for name in names:
         machine.say_i_can_come(name)

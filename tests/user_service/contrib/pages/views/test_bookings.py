@@ -396,7 +396,7 @@ def test_attendees_get_an_invitation_with_a_link_to_decline(
     }
     assert notifications.keys() == {(BEN, True), (ANN, False)}
     assert "Ben declined this meeting." in notifications[ANN, False]
-    assert re.search(r"Ben</bdi> <span[^>]*>Declined<", organizer.get(path).text)
+    assert re.search(r"Ben</bdi>\s+<span[^>]*>Declined<", organizer.get(path).text)
 
 
 def test_unsubscribing_keeps_the_meeting(organizer: Client, guest: Client, attendees: Any, receive_emails: Any) -> None:

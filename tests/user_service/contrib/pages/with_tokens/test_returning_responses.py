@@ -115,9 +115,9 @@ def test_nobody_else_removes_a_guest_who_has_declined(api_request, poll, bob):
     for _ in range(2):
         decline_on_page(poll, open_browser(BEN))
 
-    statuses = {api_request("DELETE", f"/events/{poll.id}/people/Ben", secret).status_code for secret in (BEN, bob)}
+    statuses = [api_request("DELETE", f"/events/{poll.id}/people/Ben", secret).status_code for secret in (bob, BEN)]
 
-    assert (statuses, list(poll.stored.absent_participants)) == ({404}, ["ben"])
+    assert (statuses, list(poll.stored.absent_participants)) == ([404, 204], ["ben"])
 
 
 def test_organizer_removes_an_attendee_who_has_declined_a_booking(api_request, ann, bob):
