@@ -8,7 +8,7 @@ resources:
   - redis-network.yaml
 labels:
   - pairs: {app.kubernetes.io/part-of: w2meet}
-# How many replicas must confirm a write before it is acknowledged. See common/manual/reference/failover.md.
+# How many replicas must confirm a write before it is acknowledged. See common/manual/operating/redis.md.
 configMapGenerator:
   - {name: user-service, behavior: merge, literals: [REDIS_REPLICAS=1]}
 # REDIS_URL includes the user and password: redis+sentinel://user:password@host:26379,host2:26379/service or
