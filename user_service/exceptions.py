@@ -9,8 +9,7 @@ from rest_framework.exceptions import PermissionDenied
 
 from common.exceptions import APIProblem, Conflict, ServiceUnavailable, format_names
 from user_service.access.crypto import PREFIX as SECRET_PREFIX
-from user_service.access.models import Token
-from user_service.models import MAX_OVERRIDES
+from user_service.models import MAX_OVERRIDES, Token
 
 
 class UnknownUser(APIProblem):

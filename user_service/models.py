@@ -1,4 +1,4 @@
-"""Users and their availability, and the form in which Redis stores them.
+"""Users, their availability and their tokens, and the form in which Redis stores them.
 
 The stored names are spelled out in the `encode` methods and the decoding functions. Other releases read the same
 records, so these names must not change when an attribute is renamed.
@@ -360,3 +360,85 @@ def group_consecutive_dates(dates: Iterable[date]) -> list[list[date]]:
         else:
             groups.append([day])
     return groups
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Token:
+    """An API token or a browser session. Its secret is never stored.
+
+    Attributes:
+        user_id: Empty in a session whose user has not signed up yet.
+        hint: The last characters of the secret.
+        parent: For a session that was started with a token, the digest of that token. The session ends with it.
+        is_provider_verified: Whether an OpenID provider has verified that `account` owns `email`.
+        ancestor_ids: The id of the token that created this one, then that of its creator, and so on. Each token has its
+            own copy, so that the chain survives the revocation or expiry of a link.
+    """
+
+    id: str
+    email: str
+    user_id: str
+    scopes: tuple[str, ...]
+    name: str
+    created_at: datetime
+    expires_at: datetime
+    used_at: datetime | None = None
+    hint: str = ""
+    parent: str = ""
+    is_session: bool = False
+    is_provider_verified: bool = False
+    account: str = ""
+    ancestor_ids: tuple[str, ...] = ()
+
+    @property
+    def created_by(self) -> str | None:
+        """The id of the token that created this one. None for a command, an OpenID login, or if it is not stored."""
+        return self.ancestor_ids[0] if self.ancestor_ids else None
+
+    @property
+    def lineage(self) -> tuple[str, ...]:
+        """The token's own id, and those of its ancestors."""
+        return self.id, *self.ancestor_ids
+
+    def encode(self) -> dict[str, str]:
+        """Return the fields of the stored hash."""
+        fields = {
+            "id": self.id,
+            "email": self.email,
+            "user_id": self.user_id,
+            "scopes": " ".join(self.scopes),
+            "name": self.name,
+            "created_at": f"{self.created_at.timestamp():.0f}",
+            "expires_at": f"{self.expires_at.timestamp():.0f}",
+            "used_at": f"{self.used_at.timestamp():.0f}" if self.used_at else "0",
+            "hint": self.hint,
+            "parent": self.parent,
+            "is_session": str(int(self.is_session)),
+            "is_vouched_for": str(int(self.is_provider_verified)),
+            "account": self.account,
+        }
+        if self.ancestor_ids:
+            fields["ancestors"] = " ".join(self.ancestor_ids)
+        return fields
+
+    @classmethod
+    def decode(cls, stored: Mapping[bytes, bytes]) -> Self:
+        """Return the token of a stored hash. Fields of later releases are ignored."""
+        data = {name.decode(): value.decode() for name, value in stored.items()}
+        used_at = int(data["used_at"])
+        return cls(
+            id=data["id"],
+            email=data["email"],
+            user_id=data["user_id"],
+            scopes=tuple(data["scopes"].split()),
+            name=data["name"],
+            created_at=datetime.fromtimestamp(int(data["created_at"]), UTC),
+            expires_at=datetime.fromtimestamp(int(data["expires_at"]), UTC),
+            used_at=datetime.fromtimestamp(used_at, UTC) if used_at else None,
+            hint=data.get("hint", ""),
+            parent=data.get("parent", ""),
+            is_session=data["is_session"] == "1",
+            is_provider_verified=data["is_vouched_for"] == "1",
+            account=data.get("account", ""),
+            ancestor_ids=tuple(data.get("ancestors", "").split()),
+        )

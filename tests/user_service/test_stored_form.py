@@ -5,9 +5,8 @@ from datetime import UTC, date, datetime, timedelta
 
 import pytest
 
-from user_service.access.models import Token
 from user_service.etags import availability_etag, ical_etag, overrides_etag, sharing_etag, user_etag
-from user_service.models import Sharing, User, decode_user
+from user_service.models import Sharing, Token, User, decode_user
 
 NOW = datetime(2030, 1, 7, 9, 30, tzinfo=UTC)
 MINIMAL_USER = User(email="ann@example.org", name="Ann", created_at=NOW, updated_at=NOW)

@@ -8,7 +8,7 @@ import pytest
 from common.exceptions import ServiceUnavailable
 from tests.support.store.redis_data import unwritable
 from tests.support.users.user_requests import CreateUser
-from user_service.access.models import Token
+from user_service.models import Token
 from user_service.store import tokens, users
 
 ANN = "ann@example.org"

@@ -17,11 +17,11 @@ from common.exceptions import ServiceUnavailable
 from common.monitoring import audit
 from common.web.i18n import get_language_tag
 from user_service.access.crypto import generate_secret, hash_secret, is_well_formed
-from user_service.access.models import Caller, CallerProfile, DescendantPolicy, IssuedToken, Token
+from user_service.access.models import Caller, CallerProfile, DescendantPolicy, IssuedToken
 from user_service.access.services.scopes import reject_outsider
 from user_service.audit import identify_token, identify_user, look_up_user
 from user_service.exceptions import TokenHasDescendants, UnknownToken, UnknownUser
-from user_service.models import User
+from user_service.models import Token, User
 from user_service.store import tokens, users
 
 SESSION_DAYS = 7

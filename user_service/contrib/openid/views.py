@@ -16,10 +16,10 @@ from common.web.views import format_exception
 from user_service.access import views as access_views
 from user_service.access.authentication import set_session_cookie
 from user_service.access.forms import LoginForm
-from user_service.access.models import Token
 from user_service.access.services.tokens import start_session
 from user_service.contrib.openid import services
 from user_service.contrib.openid.backends import authenticate_claims
+from user_service.models import Token
 
 EMAIL_NOT_VERIFIED = gettext_lazy(
     "Your login provider does not confirm your email address. Verify it there and log in again. If it is verified, ask "

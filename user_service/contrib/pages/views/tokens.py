@@ -7,11 +7,12 @@ from django.utils.translation import gettext
 from rest_framework.exceptions import PermissionDenied
 
 from common.web.views import PageView
-from user_service.access.models import Caller, Scope, Token
+from user_service.access.models import Caller, Scope
 from user_service.access.permissions import get_caller
 from user_service.access.services.scopes import require_any_scope, validate_grant
 from user_service.access.services.tokens import issue_token, revoke_own_token, select_descendants
 from user_service.contrib.pages.forms.tokens import TokenCreateForm
+from user_service.models import Token
 from user_service.store import tokens as token_store
 
 
