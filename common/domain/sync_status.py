@@ -16,7 +16,7 @@ ANONYMOUS_PARTICIPANT = "/someone"
 # A key that is stored with the fields of a user's CalendarSyncStatus. Its value is the time at which the next sync of
 # one of their feeds or accounts is due, or None if they have neither.
 NEXT_SYNC_KEY = "next_sync"
-# Another such key, with the values of their combined `Coverage`. Releases up to 1.26 drop it when they write.
+# Another such key, with the values of their combined `Coverage`. A stored record can lack it.
 COVERAGE_KEY = "coverage"
 
 

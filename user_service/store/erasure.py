@@ -30,7 +30,7 @@ redis.call('DEL', KEYS[1])
 redis.call('SET', KEYS[1], requested_at)
 if redis.call('EXISTS', KEYS[2]) == 1 then redis.call('HSETNX', KEYS[2], 'requested_again_at', ARGV[1]) end
 """
-# An attempt without a request is obsolete: after a rollback, the worker of 2.0 has taken that request over.
+# A stored attempt without a request is obsolete, and would keep its warning in /health.
 _START_SCRIPT = f"""
 local id, now, delay, skips_wait = ARGV[1], tonumber(ARGV[2]), tonumber(ARGV[3]), ARGV[4] == '1'
 local requested_at = redis.call('GET', KEYS[1])

@@ -5,7 +5,7 @@ the start of the interval, and its length, where 0 means until the end of the in
 compress to about a byte per appointment.
 
 The calendars of an account are synced separately, and may share an event. So each of them has one more list, with the
-UIDs of its appointments. Releases up to 1.9 ignore that list, and drop it when they sync the account.
+UIDs of its appointments. A stored calendar can lack that list.
 """
 
 import base64

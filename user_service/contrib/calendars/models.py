@@ -23,7 +23,7 @@ MAX_SELECTED_CALENDARS = 50  # per account: the limit of one free/busy query at 
 # The sync window, relative to today.
 DAYS_BACK = 1
 DAYS_AHEAD = 732  # for a series of a year that starts within a year
-# For a calendar that would exceed a limit with DAYS_AHEAD. Releases up to 2.0 read every calendar this far.
+# For a calendar that would exceed a limit with DAYS_AHEAD. Also for a stored sync without `days_ahead`.
 MIN_DAYS_AHEAD = 400
 MIN_WINDOW_MINUTES = (DAYS_BACK + MIN_DAYS_AHEAD + 1) * DAY_MINUTES
 # The fraction of a delay that is added at random, so that calendars are not all synced at once.
@@ -256,9 +256,9 @@ class Calendar:
         covers: The interval for which the busy times are known.
         pushed_intervals: What `busy` is resolved from, if it was pushed with dates. Otherwise empty.
         packed_appointments: Use `get_appointments` and `with_busy`. Empty if the source has only merged busy time. None
-            if the last sync or push was that of a release that does not store appointments.
+            if none are stored for the last sync or push.
         has_no_copies: Whether the busy times are those of an uploaded file without any sign of W2Meet, such as a
-            timetable. False if a release up to 2.1 has read it, because that kept too little of the file to tell.
+            timetable. It is set when the file is first read, because the reduced file has too little to tell.
         unread_events: The number of events that could not be parsed completely.
         missing_as_of: The values of `SyncState.missing_as_of`. Unlike `missing` and the sync state, they stay with the
             busy times when the calendar is replaced.
@@ -342,7 +342,7 @@ class Calendar:
     @property
     def awaits_consent(self) -> bool:
         """Whether this is a Google or Microsoft account that has never been connected."""
-        # Up to 1.26, a `refresh` queued such an account, and its sync has refused it.
+        # Such an account can also be stored as queued and refused.
         is_idle = self.next_sync is None or self.state == CalendarState.REFUSED
         return self.kind in OAUTH_KINDS and not self.account and is_idle
 
@@ -375,7 +375,7 @@ class Calendar:
         if not self.pushed_intervals:
             return self
         intervals = pushed.resolve(self.pushed_intervals, get_timezone(timezone))
-        if self.packed_appointments is None:  # releases up to 2.0 have merged the intervals
+        if self.packed_appointments is None:  # the stored intervals are merged, so they are no appointments
             return replace(self, busy=merge(intervals))
         return self.with_busy(merge(intervals), intervals)
 
@@ -396,9 +396,7 @@ class Calendar:
         record["missing"] = [{"name": missing.name, "reason": missing.reason} for missing in self.missing]
         checksum = _compute_sync_checksum(record)
         if self.packed_appointments is not None:
-            # When 2.0 moves pushed dates to another time zone, it would take `appointments` along unchanged.
-            key = "dated_appointments" if self.pushed_intervals else "appointments"
-            record[key] = checksum, self.packed_appointments
+            record["appointments"] = checksum, self.packed_appointments
         if self.pushed_intervals:
             record["pushed"] = checksum, self.pushed_intervals
         if self.days_ahead != MIN_DAYS_AHEAD:
@@ -420,26 +418,26 @@ class Calendar:
 
     @classmethod
     def decode(cls, record: bytes, sync_cache: bytes | None = None) -> Self:
-        """Decode a record and, optionally, its sync cache. Earlier releases stored all fields in the record."""
+        """Decode a record and, optionally, its sync cache. A record can also have the cache's fields itself."""
         stored = orjson.loads(record)
         if sync_cache:
             stored.update(orjson.loads(sync_cache))
         values = {attribute: stored.pop(key) for attribute, key in _RECORD_KEYS.items() if key in stored}
         current_checksum = _compute_sync_checksum(values)
-        for key in ("appointments", "dated_appointments"):
+        for key in ("appointments", "dated_appointments"):  # a push with dates can be stored under either
             checksum, packed_appointments = stored.pop(key, (None, None))
             if checksum == current_checksum:
                 values["packed_appointments"] = packed_appointments
         checksum, pairs = stored.pop("pushed", (None, ()))
-        if checksum == current_checksum:  # 1.26 keeps the key when it stores another push
+        if checksum == current_checksum:
             values["pushed_intervals"] = tuple((_decode_boundary(start), _decode_boundary(end)) for start, end in pairs)
         checksum, days_ahead = stored.pop("days_ahead", (None, None))
-        if checksum == current_checksum:  # 2.0 keeps the key when it syncs the calendar
+        if checksum == current_checksum:
             values["days_ahead"] = days_ahead
         values["has_no_copies"] = stored.pop("no_copies", False)
         values["oversized_until"] = stored.pop("oversized_until", 0)
         as_of, missing_as_of = stored.pop("missing_as_of", (None, ()))
-        if as_of == values["as_of"]:  # 1.26 keeps the key when it syncs the account
+        if as_of == values["as_of"]:
             values["missing_as_of"] = tuple(missing_as_of)
         if alert := stored.pop("alert", None):
             values["alert"] = Alert(*alert)
@@ -457,12 +455,12 @@ def _decode_boundary(stored: int | str) -> pushed.Boundary:
 
 
 def _compute_sync_checksum(record: Mapping[str, Any]) -> int:
-    """Identify the sync that appointments belong to. Releases up to 1.8 sync a calendar, but keep its old ones."""
+    """Identify the sync or push that a key belongs to. A stored record can have keys of an earlier one."""
     return zlib.crc32(f"{record['as_of']} {record['busy']}".encode())
 
 
 def is_reservations_calendar(calendar: Calendar) -> bool:
-    """Distinguish the reservations calendar from one that a user pushed under its name in an earlier release.
+    """Distinguish the reservations calendar from one that a user pushed before its name was reserved.
 
     The calendar must have been loaded with its sync cache.
     """

@@ -241,8 +241,7 @@ def test_time_that_release_2_0_has_merged_does_not_become_an_appointment(client)
     push(client, "09:00/11:00", more=[FEBRUARY])
     redis = django_redis.get_redis_connection()
     record = json.loads(redis.hget(keys.calendars(ANN), "pushed"))
-    assert "appointments" not in record, "2.0 would keep them when it moves the dates"
-    del record["dated_appointments"]
+    del record["appointments"]
     redis.hset(keys.calendars(ANN), "pushed", json.dumps(record))
 
     move_to(client, "America/New_York")

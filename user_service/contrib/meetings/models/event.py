@@ -147,8 +147,8 @@ class Event:
         withdrawn_names: The display names of the participants who declined the meeting, that is, who removed their
             response after the event was scheduled.
         absent_records: Those participants, and those without whom a booking went ahead, so that they can return.
-            Releases before 1.7 stored only the names. Unlike `EventAggregate.absent_participants`, it includes those
-            who were added again.
+            A withdrawn name can lack its record. Unlike `EventAggregate.absent_participants`, it includes those who
+            were added again.
         deleted_attendee_count: How many users were deleted while they had an upcoming meeting of this event. An
             API booking counts them since its last PUT.
         former_emails: Oldest first. They keep the links in earlier invitations working.

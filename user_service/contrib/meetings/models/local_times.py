@@ -27,7 +27,7 @@ class LocalSlot(NamedTuple):
 class LocalTimes(NamedTuple):
     """What the instants of an event meant when it was saved.
 
-    Release 1.10 writes this back unchanged if it edits the event, so it counts only for instants that still match.
+    The stored value can be older than the event's last edit, so it counts only for instants that still match.
 
     Attributes:
         slots: The first meeting and the moved dates.

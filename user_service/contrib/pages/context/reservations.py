@@ -33,7 +33,7 @@ class ReservationNotice(NamedTuple):
     """The formatted dates of a poll that overlap another meeting of the visitor, and those not reserved in full."""
 
     overlapping_dates: str
-    unreserved_dates: str  # she is not left out, because 1.19 has stored her answer without her email
+    unreserved_dates: str  # she is not left out, because her answer is stored without her email
     partly_reserved_dates: str
     can_attend: bool
     calendars_path: str
