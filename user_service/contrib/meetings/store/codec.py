@@ -74,9 +74,8 @@ EVENT_KEYS = {
 _LOCAL_TIMES_KEY = "local"
 _MOVED_DATES_KEY = "moved_to"
 # A moved date also has an entry under this key, with `_NO_MEETING` and its start. Without it, a move is void.
-# Entries with the id of a meeting are links that release 1.8 wrote. They are kept in `unknown_fields`, and never read.
+# Stored entries can have the id of a meeting instead. Those links are kept in `unknown_fields`, and never read.
 _MOVE_MARKS_KEY = "moved"
-_SERIES_LINK_KEY = "moved_from"  # the link back from such a meeting
 _NO_MEETING = "none"
 
 _Part = Event | Origin
@@ -95,7 +94,6 @@ def encode_event(event: Event) -> bytes:
     unknown_fields = dict(event.unknown_fields)
     marks = {day.isoformat(): (_NO_MEETING, moved.slot[0]) for day, moved in event.moved_dates.items()}
     data[_MOVE_MARKS_KEY] = unknown_fields.pop(_MOVE_MARKS_KEY, {}) | marks
-    data[_SERIES_LINK_KEY] = unknown_fields.pop(_SERIES_LINK_KEY, None)  # in its stored position
     data[_MOVED_DATES_KEY] = tuple(map(tuple, event.moved_dates.values()))
     data["declined"] = tuple(orjson.Fragment(participant.encode()) for participant in event.absent_records)
     data[_LOCAL_TIMES_KEY] = _encode_local_times(event)
@@ -170,7 +168,7 @@ def _decode_origin(event_id: str, values: dict[str, Any]) -> Origin:
     """Recognize the kind of event, which is not stored."""
     if event_id.startswith(BOOKING_ID_PREFIX):
         return ApiBooking(**_select(ApiBooking, values))
-    if "buffer" in values and "slot" in values:  # release 1.5 can reopen a page booking, which makes it a poll
+    if "buffer" in values and "slot" in values:  # a stored page booking without a slot is a poll
         return PageBooking(**_select(PageBooking, values))
     return Poll(**_select(Poll, values))
 

@@ -10,8 +10,8 @@ from common.domain.yielding import yield_often
 from common.exceptions import UnknownEvent
 from user_service.contrib.meetings.models import Event, EventAggregate
 from user_service.contrib.meetings.store.codec import decode_event
+from user_service.contrib.meetings.store.email_names import may_have_email_names, replace_email_names
 from user_service.contrib.meetings.store.hashes import EVENT_FIELD, REVISION_FIELD, decode_aggregate, fetch_hashes
-from user_service.contrib.meetings.upgrades.stored_events import may_have_email_names, replace_email_names
 from user_service.store import keys, users
 from user_service.store.connection import command, group_by_slot, run_all, scan, script
 

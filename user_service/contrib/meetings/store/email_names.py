@@ -1,4 +1,4 @@
-"""Convert events that earlier releases stored. The next update of an event saves the result."""
+"""Hide the emails that old page bookings have as names. The next update of an event saves the result."""
 
 import re
 from dataclasses import replace
@@ -13,8 +13,8 @@ from user_service.store import users
 def replace_email_names(aggregate: EventAggregate) -> EventAggregate:
     """Replace emails that serve as attendee names in a page booking, also in its title.
 
-    Release 1.6 used an attendee's email as their name if the name was taken. Anyone with the link sees these names, and
-    the title, which lists them by default.
+    A stored booking can have an attendee's email in place of a name that was taken. Anyone with the link sees these
+    names, and the title, which lists them by default.
     """
     if not aggregate.event.page_booking:
         return aggregate
