@@ -67,7 +67,7 @@ class EventAggregate:
         event = self.event
         if event.api_booking is None:
             return False
-        # Up to 2.0, a PUT kept the count, but it renewed `scheduled_user_ids` with the time or the attendees.
+        # A stored count can be from before a PUT that has renewed `scheduled_user_ids`.
         was_removed = event.deleted_attendee_count and len(event.scheduled_user_ids) > len(self.participants)
         lacks_substitute = len(self.participants) < (event.api_booking.needed_attendee_count or 0)
         return bool(was_removed or self.hidden_count or lacks_substitute)
@@ -109,7 +109,7 @@ class EventAggregate:
     def resolve_name(self, name: str) -> str:
         """Return the normalized name under which this participant is stored, or would be.
 
-        Earlier releases kept invisible characters, so two stored names may differ only in those.
+        Stored names can have invisible characters, so two may differ only in those.
         """
         if name in self.participants:  # always true in an API booking
             return name

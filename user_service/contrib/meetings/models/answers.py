@@ -15,7 +15,7 @@ class Owner(NamedTuple):
 
     Attributes:
         id: A later user with the same email has a different id.
-        email: Empty if release 1.19 has stored the owner of marks. They then reserve no time.
+        email: Empty if marks are stored with only their owner's id. They then reserve no time.
     """
 
     id: str
@@ -64,7 +64,7 @@ class Marks:
         hours: When the participant is available, in `timezone`.
         if_needed: The part of `hours` that is possible but not preferred.
         seen: The hours that the poll had when it was answered.
-        offered: What the owner has marked herself, if 2.0 let someone else change `hours` since.
+        offered: What the owner has marked herself, if the stored `hours` are someone else's change.
         declined: The declined meetings, in `timezone`, if the answer returns when its poll is reopened.
     """
 

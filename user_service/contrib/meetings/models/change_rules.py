@@ -116,7 +116,7 @@ def resolve(old: EventAggregate, new: EventAggregate, busy: Conflicts, if_busy: 
     """Decide about the participants who are `busy` during their gains.
 
     The organizer of a booking cannot decline, so their conflicts block. Someone who had declined everything never
-    blocks a new schedule: they stay declined. That includes an organizer, who could decline in earlier releases.
+    blocks a new schedule: they stay declined. That includes an organizer who is stored as declined.
     An optional attendee without a date left is withdrawn, unless the change is their own undo of a decline.
     """
     match if_busy:
