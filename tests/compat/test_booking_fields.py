@@ -4,10 +4,8 @@ import pytest
 import requests
 
 from tests.support.meetings.events import ALWAYS, ANN, BEN, RED, hour
-from tests.support.system.releases import OldService, unpack_release
+from tests.support.system.releases import PREVIOUS_RELEASE, OldService, unpack_release
 from tests.support.system.servers import Redis, Service
-
-RELEASE_2_1 = "626c7a5f"
 
 
 def send(service, method, path, body=None):
@@ -18,7 +16,7 @@ def send(service, method, path, body=None):
 
 @pytest.mark.long
 def test_metadata_and_a_lost_attendee_outlast_a_put_of_release_2_1(tmp_path):
-    code = unpack_release(RELEASE_2_1, tmp_path / "old")
+    code = unpack_release(PREVIOUS_RELEASE, tmp_path / "old")
     with (
         Redis(tmp_path) as redis,
         Service("user-service", REDIS_URL=redis.url) as new,

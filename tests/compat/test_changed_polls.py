@@ -6,10 +6,9 @@ import requests
 from tests.support.pages.page_polls import SLOT, read_text
 from tests.support.pages.parsing import read_form
 from tests.support.system.commands import run
-from tests.support.system.releases import OldService, unpack_release
+from tests.support.system.releases import PREVIOUS_RELEASE, OldService, unpack_release
 from tests.support.system.servers import Redis, Service
 
-RELEASE_2_1 = "626c7a5f"
 POLL = {"title": "Lunch", "timezone": "UTC", "dates": ["2030-01-07"], "start": "09:00", "end": "12:00"}
 LATER = {"start": "2030-01-07T11:00:00Z", "end": "2030-01-07T12:00:00Z"}
 
@@ -24,7 +23,7 @@ def call(method, url, key="", **body):
 @pytest.mark.long
 @pytest.mark.extended
 def test_both_releases_change_a_poll_that_a_user_has_declined(tmp_path):
-    source = unpack_release(RELEASE_2_1, tmp_path / "source")
+    source = unpack_release(PREVIOUS_RELEASE, tmp_path / "source")
     with Redis(tmp_path) as redis, requests.Session() as dora:
         people = "email,name,timezone,intervals\ndora@example.org,Dora,UTC,Mon 9:00-17:00\n"
         run("user_service", "import_users", "-", stdin=people, REDIS_URL=redis.url)

@@ -65,7 +65,8 @@ def test_login_keeps_a_response_that_the_previous_release_has_saved_with_its_key
         key = save(old, token, email=ANN).json()["key"]
 
         assert save(new, key, intervals=[]).status_code == 403
-        assert save(old, key, intervals=[], timezone="Asia/Tokyo").status_code == 200
+        assert save(old, key, intervals=[]).status_code == 403
+        assert save(old, token, intervals=[], timezone="Asia/Tokyo").status_code == 200
         assert save(new, token, intervals=[]).status_code == 200
 
 

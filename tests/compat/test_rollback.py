@@ -4,7 +4,7 @@ import json
 import os
 import subprocess
 import sys
-from datetime import datetime
+from datetime import UTC, datetime, timedelta
 
 import pytest
 import redis
@@ -13,7 +13,6 @@ from cryptography.fernet import Fernet
 
 from compose.launcher.data_dir import REDIS_PASSWORD_FILE
 from tests.support.access.tokens import auth_headers
-from tests.support.api.stub_server import StubServer, respond_with
 from tests.support.calendars.calendar_api import calendar, event, interval
 from tests.support.mail.mail_server import MailServer
 from tests.support.pages.page_polls import SLOT, read_text
@@ -23,6 +22,9 @@ from tests.support.system.releases import PREVIOUS_RELEASE, OldService, OldSyste
 from tests.support.system.servers import HOST, ROOT, TIMEOUT_SECONDS, Redis, Service, System, eventually
 from tests.support.system.worker import Worker
 from tests.support.users import factories
+from user_service.contrib.calendars.models import Calendar
+from user_service.contrib.meetings.identifiers import derive_booking_event_id
+from user_service.contrib.notifications.codec import encode_debounce
 from user_service.contrib.pages.cookies import KEY_COOKIE
 from user_service.store import keys
 
@@ -158,26 +160,101 @@ def test_pushed_appointments_survive(clients, release, env):
     ]
 
 
-def test_each_release_trusts_a_calendar_as_far_as_its_last_sync_has_read(clients, release, env):
+def test_past_booking_is_listed_again_unless_the_previous_release_lets_it_expire(clients, release, env):
     new, old = clients
     fay = create_user(new, "fay")
-    work, far = f"/users/{fay}/calendars/work", 600 * 24  # hours
+    day = datetime.now(UTC).date() - timedelta(days=60)
+    exam = {"title": "Exam", "attendees": [fay], "start": f"{day}T09:00Z", "end": f"{day}T10:00Z", "if_free": False}
+    event_key = keys.event(derive_booking_event_id("exam"))
 
-    def sync(folder):
-        """Return the days that are covered, and the number of busy times."""
-        new("POST", f"{work}/refresh")
+    def list_ids(client):
+        window = f"start={day}&end={day + timedelta(days=1)}&timezone=UTC"
+        return [booking["id"] for booking in client("GET", f"/bookings?attendees={fay}&{window}")["results"]]
+
+    def get_days_kept():
+        with redis.Redis.from_url(env["REDIS_URL"]) as connection:
+            return round(connection.ttl(event_key) / timedelta(days=1).total_seconds())
+
+    new("PUT", "/bookings/exam", **exam | SLOT)
+    with redis.Redis.from_url(env["REDIS_URL"]) as connection:  # no request can book the past
+        start = int(datetime.fromisoformat(exam["start"]).timestamp()) // 60
+        stored = json.loads(connection.hget(event_key, "event")) | {"slot": [start, start + 60], "dates": [str(day)]}
+        connection.hset(event_key, "event", json.dumps(stored))
+    run_command(ROOT, "run_worker", "--once", **env)
+    assert list_ids(new) == ["exam"]
+
+    old("PUT", "/bookings/resit", title="Resit", attendees=[fay], if_free=False, **SLOT)  # drops old reservations
+    run_command(release, "run_worker", "--once", **env)
+    assert old("GET", "/bookings/exam")["title"] == "Exam"
+    assert list_ids(old) == list_ids(new) == []
+    assert get_days_kept() > 300
+
+    old("PUT", "/bookings/exam", **exam, place="Hall")
+    assert get_days_kept() == 30
+
+    run_command(ROOT, "run_worker", "--once", **env)
+    assert list_ids(new) == ["exam"]
+    assert get_days_kept() > 300
+    new("DELETE", "/bookings/resit")
+
+
+def test_upload_has_no_copies_until_the_previous_release_replaces_it(clients, release, env):
+    new, old = clients
+    gus = create_user(new, "gus")
+    path = f"/users/{gus}/calendars/lectures"
+
+    def upload(client, folder):
+        headers = auth_headers(client.token) | {"Content-Type": "text/calendar"}
+        assert requests.put(client.url + path, calendar(event(0, 1)), headers=headers, timeout=30).ok
         run_command(folder, "run_worker", "--once", **env)
-        stored = new("GET", work)
-        assert stored == old("GET", work)
-        start, end = (datetime.fromisoformat(stored["covers"][name]) for name in ("start", "end"))
-        return (end - start).days - 2, stored["busy_count"]  # without yesterday and today
 
-    with StubServer() as feed:
-        feed.behave = respond_with(calendar(event(0, 1), event(far, far + 1)), "200 OK", "text/calendar")
-        new("PUT", work, kind="feed", url=feed.url)
+    def has_no_copies():
+        with redis.Redis.from_url(env["REDIS_URL"]) as connection:
+            return Calendar.decode(connection.hget(keys.calendars(gus), "lectures")).has_no_copies
 
-        assert [sync(folder) for folder in (ROOT, release, ROOT)] == [(732, 2), (400, 1), (732, 2)]
-    new("DELETE", work)
+    upload(new, ROOT)
+    old("POST", f"{path}/refresh")
+    run_command(release, "run_worker", "--once", **env)
+    assert (old("GET", path)["busy_count"], has_no_copies()) == (1, True)
+
+    upload(old, release)
+    assert (new("GET", path)["busy_count"], has_no_copies()) == (1, False)
+
+
+def test_token_with_a_new_scope_allows_nothing_more_in_the_previous_release(clients, env):
+    scopes = ("--scope=bookings:read", "--scope=freebusy:read:all")
+    headers = auth_headers(run("user_service", "create_token", ADA, *scopes, **env).out.strip())
+
+    def fetch_statuses(path):
+        return [requests.get(client.url + path, headers=headers, timeout=30).status_code for client in clients]
+
+    assert fetch_statuses("/me") == [200, 200]
+    assert fetch_statuses(f"/bookings?attendees={ADA}") == [200, 403]
+
+
+def test_email_of_a_deleted_user_can_be_used_again(clients):
+    new, old = clients
+    new("DELETE", f"/users/{create_user(new, 'hal')}")
+
+    hal = create_user(old, "hal")
+    old("PUT", "/bookings/welcome", title="Welcome", attendees=[hal], **SLOT)
+
+    assert new("GET", "/bookings/welcome")["attendees"] == [hal]
+    new("DELETE", "/bookings/welcome")
+
+
+def test_previous_release_ignores_the_mark_of_tokens_and_keeps_it(release, tmp_path):
+    def fetch_status(service):
+        with service:
+            return requests.get(f"{service.url}/users", timeout=30).status_code
+
+    with Redis(tmp_path) as server:
+        settings = {"REDIS_URL": server.url, "WEB_CONCURRENCY": "1"}
+        assert run("user_service", "create_token", ADA, "--new-user=Ada", **settings, ACCESS="token").code == 0
+
+        assert fetch_status(Service("user-service", **settings, ACCESS="token")) == 401
+        assert fetch_status(OldService(release, "user-service", **settings)) == 200
+        assert fetch_status(Service("user-service", **settings)) == 503
 
 
 @pytest.mark.extended
@@ -199,12 +276,22 @@ def test_user_whom_a_poll_leaves_out_is_told_so_and_keeps_her_time(clients, rele
     assert "left out" in run_command(ROOT, "show_event", event_id, **env)
 
     old("PATCH", path, title="Brunch")
-    assert send_emails(release, env, mail) == [(dora, "Brunch")]  # it invites everyone who has answered
+    assert send_emails(release, env, mail) == []
     new("PATCH", path, title="Supper")
-    assert send_emails(ROOT, env, mail) == [(dora, "Scheduled without you: Brunch")]  # and cancels that entry
+    assert send_emails(ROOT, env, mail) == []
     assert "left out" in run_command(ROOT, "show_event", event_id, **env)
     new("DELETE", "/bookings/interview")
     assert new("GET", f"/users/{dora}/busy?start=2030-01-07&end=2030-01-08")["busy"] == []
+
+
+def test_previous_release_sends_an_email_whose_debounce_this_one_has_started(clients, release, env, mail):
+    new, _ = clients
+    ivy = create_user(new, "ivy")
+    new("PUT", "/bookings/talk", title="Talk", attendees=[ivy], invite=[ivy], **SLOT)
+    with redis.Redis.from_url(env["REDIS_URL"]) as connection:
+        connection.hset(keys.delivery_log(derive_booking_event_id("talk")), "@", encode_debounce(0))
+
+    assert send_emails(release, env, mail) == [(ivy, "Talk")]
 
 
 def test_data_folder_keeps_its_users_and_stays_protected(release, tmp_path):
@@ -224,7 +311,7 @@ def test_data_folder_keeps_its_users_and_stays_protected(release, tmp_path):
         token = create_token(new, "--new-user=Ada")
     assert (tmp_path / REDIS_PASSWORD_FILE).exists()
 
-    with OldSystem(release, **settings, ACCESS="token") as old:
+    with OldSystem(release, **settings) as old:
         assert fetch_statuses(old) == [401, 200]
         token = create_token(old)
 

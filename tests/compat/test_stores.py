@@ -141,10 +141,10 @@ def test_every_stored_event_and_participant_re_encodes_unchanged(tmp_path: Path)
             for key in client.scan_iter("event:*", _type="hash"):
                 fields = client.hgetall(key)
                 event = decode_event(key.decode().rpartition(":")[2], fields[b"event"])
-                encoded = orjson.loads(encode_event(event))
-                if "local" not in orjson.loads(fields[b"event"]):  # 1.11 adds the local times
+                original, encoded = orjson.loads(fields[b"event"]), orjson.loads(encode_event(event))
+                if "local" not in original:  # 1.11 adds the local times
                     encoded.pop("local", None)
-                assert orjson.dumps(encoded) == fields[b"event"], (name, key)
+                assert encoded == original, (name, key)
                 kinds.add(type(event.origin))
                 for stored in (value for field, value in fields.items() if field.startswith(b"person:")):
                     participant = Participant.decode(stored)
@@ -173,8 +173,7 @@ def test_every_stored_email_re_encodes_unchanged(tmp_path: Path) -> None:
                 states.add((key.kind, notification.is_final, notification.is_sent))
 
     # A cancellation and an opt-in email are final: they leave the log once they are sent.
-    unreleased_kinds = {NotificationKind.LEFT_OUT}  # until the store of 2.1 is recorded
-    lasting_kinds = set(NotificationKind) - {NotificationKind.OPT_IN, NotificationKind.MOVED_DATE} - unreleased_kinds
+    lasting_kinds = set(NotificationKind) - {NotificationKind.OPT_IN, NotificationKind.MOVED_DATE}
     assert states == {
         *((kind, False, is_sent) for kind in lasting_kinds for is_sent in (False, True)),
         (NotificationKind.MOVED_DATE, False, True),

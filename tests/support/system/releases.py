@@ -12,7 +12,7 @@ from tests.support.system.commands import command
 from tests.support.system.servers import ROOT, TIMEOUT_SECONDS, Service, System
 
 # The only release that has to run beside this one: a rolling upgrade and a rollback span one release.
-PREVIOUS_RELEASE = "34696fae"
+PREVIOUS_RELEASE = "626c7a5f"
 
 
 class OldService(Service):
