@@ -21,7 +21,7 @@ from user_service.contrib.calendars.models import (
     CalendarState,
     compute_sync_window,
 )
-from user_service.contrib.calendars.sandbox.exceptions import NO_GOOGLE_HOLIDAYS
+from user_service.contrib.calendars.sandbox.exceptions import NO_GOOGLE_HOLIDAYS, has_reason
 
 MIN_LIFETIME_MINUTES = DAY_MINUTES
 
@@ -55,7 +55,7 @@ def can_block(calendar: Calendar) -> bool:
     Holidays are exempt, because one broken feed of them must not stop a company.
     """
     is_holiday_feed = calendar.kind == CalendarKind.FEED and calendar.transparent_is_busy
-    has_only_holidays = calendar.reason == NO_GOOGLE_HOLIDAYS
+    has_only_holidays = has_reason(calendar.reason, NO_GOOGLE_HOLIDAYS)
     return calendar.kind != CalendarKind.BUSY and not (is_holiday_feed or has_only_holidays or calendar.awaits_consent)
 
 

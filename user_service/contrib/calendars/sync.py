@@ -48,9 +48,9 @@ from user_service.contrib.calendars.models import (
 from user_service.contrib.calendars.sandbox import files
 from user_service.contrib.calendars.sandbox.clients import caldav, feed, http, oauth, oauth_busy_times
 from user_service.contrib.calendars.sandbox.exceptions import (
-    ACCESS_DENIED,
     NOT_LISTED,
     OUT_OF_MEMORY,
+    READING_FORBIDDEN,
     SELECTION_GONE,
     SIZE_REMEDY,
     TIMED_OUT,
@@ -83,10 +83,10 @@ OVERSIZED_MINUTES = 7 * DAY_MINUTES  # after this time, the whole window is trie
 
 # The errors of those limits that a shorter window can keep.
 _WINDOW_LIMITS = (TOO_MANY_BUSY_TIMES, format_time_limit_error(CPU_SECONDS), OUT_OF_MEMORY, caldav.TOO_LARGE)
-# The same for a CalDAV query that is too slow, breaks off, or is denied, as one beyond the server's `max-date-time` is
-# (RFC 4791, section 5.2.7). These can also have passing causes, so the whole window is tried again sooner.
+# The same for a CalDAV query that is too slow, breaks off, or is forbidden by the server's `max-date-time`. These can
+# also have passing causes, so the whole window is tried again sooner.
 _SANDBOX_TIMEOUT = format_time_limit_error(caldav.CALDAV_TIMEOUT_SECONDS)
-_QUERY_FAILURES = (TIMED_OUT, UNREACHABLE, ACCESS_DENIED, _SANDBOX_TIMEOUT)
+_QUERY_FAILURES = (TIMED_OUT, UNREACHABLE, READING_FORBIDDEN, _SANDBOX_TIMEOUT)
 
 SERVER_BUSY = "W2Meet was too busy to read it, and will try again soon."
 
@@ -108,7 +108,7 @@ def sync(calendar: Calendar, user: User) -> Calendar:
     except SyncError as exc:
         failed = exc.calendar or calendar
         # Any other error without a calendar comes from a request that does not depend on the window.
-        has_queried = exc.calendar is not None or exc.reason == _SANDBOX_TIMEOUT
+        has_queried = exc.calendar is not None or has_reason(exc.reason, _SANDBOX_TIMEOUT)
         if can_shorten and (shortened := _shorten_window(failed, exc.reason, has_queried=has_queried)):
             return shortened
         return _schedule_retry(failed, exc)

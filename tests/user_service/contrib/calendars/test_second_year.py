@@ -178,13 +178,32 @@ def test_caldav_query_that_fails_costs_only_the_second_year_for_some_hours(clien
         assert not is_blocked(client, 402)
 
 
-def test_caldav_calendar_that_is_denied_for_any_period_is_reported(client, nextcloud):
+def test_caldav_calendar_that_is_denied_for_any_period_does_not_cost_the_second_year(client, nextcloud):
+    add_account(client, nextcloud)
+    covers = get_work_calendar(client)["covers"]
+    working = dict(nextcloud.routes)
+    changed = [dav.response(f"{HOME}{name}/", dav.calendar(version="v2")) for name in ("work", "team")]
+    nextcloud.routes[f"PROPFIND {HOME}"] = dav.multistatus(*changed)
     nextcloud.routes[f"REPORT {HOME}team/"] = respond_with(b"", "403 Forbidden")
+
+    sync_again(client)
+    sync_due()
+
+    work = get_work_calendar(client)
+    assert [missing["reason"] for missing in work["missing"]] == ["127.0.0.1 denies access to this address."]
+    assert work["covers"] == covers
+    nextcloud.routes = working
+    sync_again(client)
+    assert not is_blocked(client, 500)
+
+
+def test_caldav_server_that_allows_not_even_400_days_is_reported(client, nextcloud):
+    nextcloud.routes[f"REPORT {HOME}team/"] = BEYOND_MAX_DATE
 
     add_account(client, nextcloud)
 
     [missing] = get_work_calendar(client)["missing"]
-    assert missing["reason"] == "127.0.0.1 denies access to this address."
+    assert missing["reason"] == "127.0.0.1 does not let W2Meet read this calendar."
 
 
 def test_outage_of_a_caldav_server_does_not_cost_the_second_year(client, nextcloud):

@@ -168,7 +168,7 @@ def build_calendar_row(
 
 def _build_password_form(calendar: Calendar, submitted_form: Form | None) -> PasswordForm | None:
     """Return the form of a CalDAV account, unless a new password cannot help."""
-    if calendar.kind != CalendarKind.CALDAV or calendar.reason == DECRYPTION_FAILED:
+    if calendar.kind != CalendarKind.CALDAV or has_reason(calendar.reason, DECRYPTION_FAILED):
         return None
     if isinstance(submitted_form, PasswordForm) and submitted_form.calendar_name == calendar.name:
         return submitted_form

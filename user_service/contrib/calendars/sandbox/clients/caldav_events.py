@@ -11,7 +11,7 @@ from urllib3.util import parse_url
 
 from common.domain.timezones import DAY, EPOCH
 from user_service.contrib.calendars.sandbox.clients import webdav
-from user_service.contrib.calendars.sandbox.clients.http import Fetcher
+from user_service.contrib.calendars.sandbox.clients.http import Fetcher, FetchResponse
 from user_service.contrib.calendars.sandbox.clients.webdav import (
     CALDAV,
     DAV,
@@ -20,7 +20,7 @@ from user_service.contrib.calendars.sandbox.clients.webdav import (
     has_element,
     normalize_path,
 )
-from user_service.contrib.calendars.sandbox.exceptions import RetryableSyncError
+from user_service.contrib.calendars.sandbox.exceptions import READING_FORBIDDEN, RetryableSyncError
 
 MULTIGET_BATCH_SIZE = 200
 
@@ -48,7 +48,7 @@ def fetch_calendar(fetcher: Fetcher, url: str, properties: Properties, days: ran
     shares_events = has_element(properties, reports, f"{CALDAV}calendar-query")
     if not shares_events and has_element(properties, reports, f"{CALDAV}free-busy-query"):
         query = _FREE_BUSY_QUERY.format(time_range=_format_time_range(days.start, days.stop))
-        response = webdav.send_request(fetcher, "REPORT", url, 1, query)
+        response = _send_query(fetcher, "REPORT", url, query)
         if response.status == HTTPStatus.OK and b"BEGIN:VCALENDAR" in response.content:
             return {url: response.content}
 
@@ -104,11 +104,19 @@ def _multiget_events(fetcher: Fetcher, url: str, paths: list[str]) -> dict[str, 
     return {path: event for path, event in events.items() if event}
 
 
+def _send_query(fetcher: Fetcher, method: str, url: str, body: str) -> FetchResponse:
+    """Raise SyncError, also if the query ends after the server's `max-date-time` (RFC 4791, section 7.8)."""
+    response = webdav.send_request(fetcher, method, url, 1, body)
+    if response.status == HTTPStatus.FORBIDDEN and b"max-date-time" in response.content:
+        raise RetryableSyncError(READING_FORBIDDEN.format(server=parse_url(url).host))
+    return response
+
+
 def _query_events(
     fetcher: Fetcher, url: str, body: str, method: str = "REPORT", *, ignored_statuses: Collection[int] = ()
 ) -> dict[str, bytes]:
     """Return the events in a response by path, with b"" for one without data. Raise SyncError if it is truncated."""
-    response = webdav.send_request(fetcher, method, url, 1, body)
+    response = _send_query(fetcher, method, url, body)
     if response.status in ignored_statuses:
         return {}
     events = {}

@@ -80,7 +80,7 @@ class NoResponse(RetryableSyncError):  # noqa: N818
 
 
 class HostUnreachable(NoResponse):
-    """The connection or the TLS handshake failed."""
+    """The connection failed, or the TLS handshake did before there was a certificate to check."""
 
 
 class ConnectionDropped(HostUnreachable):
@@ -147,7 +147,7 @@ def is_in_networks(address: IPv4Address | IPv6Address, networks: tuple[Network, 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class FetchResponse:
-    """The response from `url`, after any redirects. `content` is empty unless it is a success."""
+    """The response from `url`, after any redirects. `content` is empty for an error, except a 403 to a REPORT."""
 
     url: str
     status: int
@@ -290,7 +290,7 @@ class Fetcher:
                     url=url,
                     status=response.status_code,
                     headers=response.headers,
-                    content=self._read_body(response) if response.ok and not response.is_redirect else b"",
+                    content=self._read_body(response),
                     has_credentials=self._auth is not None,
                     sent_credentials=auth is not None,
                 )
@@ -299,7 +299,9 @@ class Fetcher:
                 raise UserActionRequired(NOT_PUBLIC) from None
             raise NoResponse(f"{host} is not found.") from None
         except requests.exceptions.SSLError as exc:
-            raise HostUnreachable(format_certificate_error(exc, host) or f"{host} has no valid certificate.") from None
+            if rejection := format_certificate_error(exc, host):
+                raise NoResponse(rejection) from None
+            raise HostUnreachable(f"{host} has no valid certificate.") from None
         except requests.Timeout as exc:
             error_class = HostUnreachable if isinstance(exc, requests.ConnectTimeout) else NoResponse
             raise error_class(TIMED_OUT.format(server=host)) from None
@@ -310,6 +312,10 @@ class Fetcher:
             raise error_class(UNREACHABLE.format(server=host)) from None
 
     def _read_body(self, response: requests.Response) -> bytes:
+        if response.status_code == HTTPStatus.FORBIDDEN and response.request.method == "REPORT":
+            return response.raw.read(_CHUNK_BYTES, decode_content=True)  # it names the precondition that has failed
+        if not response.ok or response.is_redirect:
+            return b""
         content = BytesIO()  # unlike a bytearray, it becomes bytes without a copy
         for chunk in response.iter_content(_CHUNK_BYTES):
             content.write(chunk)

@@ -571,8 +571,9 @@ def test_certificate_must_name_the_host(secure: StubServer, certificate: Path, r
         feed.fetch_feed(network_policy, f"https://2130706433:{port(secure)}/", "", "")
 
 
-def test_certificate_must_be_trusted(secure: StubServer) -> None:
-    reason = failure(f"https://127.0.0.1:{port(secure)}/")
+@pytest.mark.parametrize("scheme", ["https", "webcal"])
+def test_certificate_must_be_trusted(secure: StubServer, scheme: str) -> None:
+    reason = failure(f"{scheme}://127.0.0.1:{port(secure)}/")
 
     assert reason == "127.0.0.1 has no valid certificate. OpenSSL reports: self-signed certificate."
     assert not secure.received
