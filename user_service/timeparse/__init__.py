@@ -14,12 +14,20 @@ text is read.
 from user_service.timeparse.daygroups import Group, build_groups, validate_is_week
 from user_service.timeparse.intervals import build_intervals
 from user_service.timeparse.parts import parse_entries, parse_parts
-from user_service.timeparse.ranges import MIDNIGHT, AmbiguousRangeError, NightError, build_syntax_error, normalize_time
+from user_service.timeparse.ranges import (
+    MIDNIGHT,
+    AmbiguousRangeError,
+    NightError,
+    build_syntax_error,
+    has_am_or_pm,
+    normalize_time,
+)
 
 __all__ = [
     "MIDNIGHT",
     "AmbiguousRangeError",
     "NightError",
+    "has_am_or_pm",
     "normalize_time",
     "parse_days",
     "parse_partial_week",

@@ -106,6 +106,10 @@ def normalize_time(text: str) -> str:
     return time.format() if time.is_valid else text
 
 
+def has_am_or_pm(text: str) -> bool:
+    return any(_Time(*match.groups()).meridiem for match in _TIME.finditer(text))
+
+
 def parse_range(text: str, groups: Sequence[str], *, allows_nights: bool = False) -> Range:
     """Read a range. `groups` are those of `TIME_PATTERN` for the start and the end, and messages quote `text`."""
     start, end = _Time(*groups[:3]), _Time(*groups[3:])

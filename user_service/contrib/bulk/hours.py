@@ -9,7 +9,7 @@ from common.domain import week
 from user_service.contrib.bulk.models import Hours, Shift
 from user_service.serializers.availability import IntervalSerializer, serialize_week
 from user_service.serializers.forms import MAX_TEXT_LENGTH, format_week
-from user_service.timeparse import parse_days, parse_partial_week
+from user_service.timeparse import has_am_or_pm, parse_days, parse_partial_week
 
 WEEK_EXAMPLE = "Mon-Fri 9:00-17:00; Sat 10:00-12:00"
 EVERY_DAY = "Mon-Sun"
@@ -47,7 +47,7 @@ def add_hours(earlier: Hours, later: Hours) -> Hours:
 
 
 @lru_cache(maxsize=4096)
-def subtract_break(hours: Hours, text: str, days: str = EVERY_DAY) -> Hours:
+def subtract_break(hours: Hours, text: str, days: str = EVERY_DAY, *, is_24_hour: bool = False) -> Hours:
     """Remove a range such as 12-13 from each shift on `days`. Raise ValueError with a message for the user."""
     day_names = parse_days(days)
     shifts = [shift for shift in hours if not shift.is_off and week.DAYS[shift.day] in day_names]
@@ -59,15 +59,15 @@ def subtract_break(hours: Hours, text: str, days: str = EVERY_DAY) -> Hours:
         pause, *others = parse_hours(f"Mon {text}")
     except ValueError as exc:
         raise ValueError(f"The break {text[:64]!r} is unclear. {exc}") from None
-    if others:
-        raise ValueError(f"The break {text[:64]!r} must be one range of times. Give each break its own column.")
+    if others or pause.next_day_end:
+        raise ValueError(f"The break {text[:64]!r} must be one range in the daytime. Give each break its own column.")
     if pause.is_off:
         return hours
-    if pause.next_day_end:
-        raise ValueError(f"The break {text[:64]!r} is at night. Write one in the daytime, such as 13:00-13:30.")
     later = pause._replace(start=pause.start + _HALF_DAY, end=min(pause.end + _HALF_DAY, week.QUARTERS_PER_DAY))
-    if not any(map(pause.overlaps, shifts)) and any(map(later.overlaps, shifts)):
-        raise ValueError(f"The break {text[:64]!r} is outside the shift. Write {later.times}, or leave its cell empty.")
+    days_with_break = {shift.day for shift in shifts if pause.overlaps(shift)}
+    missed = [shift for shift in shifts if shift.day not in days_with_break and later.overlaps(shift)]
+    if missed and not (is_24_hour or has_am_or_pm(text)):
+        raise ValueError(f"The break {text[:64]!r} misses the shift {missed[0]}. Write {later.times}, or add am.")
     before = (shift._replace(end=min(shift.end, pause.start)) for shift in shifts)
     after = (shift._replace(start=max(shift.start, pause.end)) for shift in shifts)
     untouched = (shift for shift in hours if shift not in shifts)

@@ -106,14 +106,14 @@ def format_replacements(
 
 
 def format_breaks(columns: list[Column], breaks: list[Column]) -> list[str]:
-    """Return the option for each column that seems to have breaks, and for its cells that cannot be read."""
-    lines = []
-    if single_times := [column for column in breaks if not any(map(has_range, column.values))]:
+    """Return the options for the columns that seem to have breaks, and for their cells that cannot be read."""
+    ranges = [column for column in breaks if any(map(has_range, column.values))]
+    cells = dict.fromkeys(cell for column in ranges for cell in column.values)
+    unclear = [cell for cell in cells if has_range(cell) and not is_range(cell)]
+    lines = [f"If these times are breaks, add:\n{_format_option(columns, 'break', ranges, ranges)}"] if ranges else []
+    lines += [f"  --replace {shlex.quote(cell)} HOURS" for cell in unclear[:_MAX_CANDIDATES] if cell.isprintable()]
+    if single_times := [column for column in breaks if column not in ranges]:
         lines.append(f"These breaks are not subtracted: {_format_headers(single_times)}. {ALWAYS_WORKS}")
-    for column in (each for each in breaks if each not in single_times):
-        lines.append(f"If these times are breaks, add:\n{_format_option(columns, 'break', [column])}")
-        unclear = [cell for cell in dict.fromkeys(column.values) if has_range(cell) and not is_range(cell)]
-        lines += [f"  --replace {shlex.quote(cell)} HOURS" for cell in unclear[:_MAX_CANDIDATES] if cell.isprintable()]
     return lines
 
 

@@ -173,7 +173,7 @@ def _parse_row(layout: Layout, header: CSVRow, row: CSVRow, cells: list[str], em
     try:
         for column, days in layout.breaks.items():
             if (pause := cells[column.index]) and hours and not is_day_off(pause):
-                hours = subtract_break(hours, pause, days)
+                hours = subtract_break(hours, pause, days, is_24_hour=layout.choices.is_24_hour)
     except ValueError as exc:
         raise ValidationError({"intervals": [f"{exc} {ALWAYS_WORKS}"]}) from None
     return ImportRow(row.line, data, other_emails=emails[1:], warnings=warnings, hours=hours)

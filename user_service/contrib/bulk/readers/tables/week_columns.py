@@ -21,7 +21,8 @@ _SHIFT = re.compile("days?|workingdays|(?:start|end|from|to|in|out)(?:time)?|tim
 _START = re.compile(r"\b(?:starts?|begin|from|in|first day|von|beginn|debut|desde|inicio)\b(?: times?)?(?: \d$)?")
 _END = re.compile(r"\b(?:ends?|finish|to|until|out|last day|bis|ende|fin|hasta)\b(?: times?)?(?: \d$)?")
 _DAYS_OFF = re.compile(r"\b(?:off|not?|non|rest|unavailable|closed|except)\b")
-_BREAK = re.compile(r"(?:lunch|meal|(?:lunch |meal )?breaks?|(?:mittags)?pause|descanso)(?: ?time| \d)?")
+_SHIFT_WORDS = r"\b(?:shift|before|after|pre|post|with|without|incl\w*|excl\w*|vor|nach|ohne)\b"  # as in After lunch
+_BREAK = re.compile(rf"(?!.*{_SHIFT_WORDS}).*\b(?:lunch|meal|break|(?:mittags)?pause|descanso)(?:s|time)?\b")
 _ABSENCE = re.compile(
     r"absen[ct]|(?<!last )\bleave\b(?! time)|vacation|holiday|time off|\bpto\b|\bsick|out of office|"
     r"abwesen|urlaub|\bcong[eé]s?\b|ausencia|vacaciones",
@@ -45,15 +46,14 @@ class WeekFinder:
         self._days = {column: days for column, (days, _) in zip(self._columns, headers, strict=True)}
         self._words = {column: words for column, (_, words) in zip(self._columns, headers, strict=True)}
         self._labels = {column: _END.sub("", _START.sub("", words)).strip() for column, words in self._words.items()}
-        self._breaks = {column for column in self._columns if _BREAK.fullmatch(self._labels[column])}
+        self._breaks = {column for column in self._columns if _BREAK.match(self._labels[column])}
         layouts = self._find_layouts([column for column in self._columns if column not in self._breaks])
         self.listed = list(filter(self._is_listed, layouts))
         self.all_layouts = self._find_layouts(self._columns) if self._breaks else list(layouts)  # also of breaks
-        # A Lunch is a shift if it is alone, or beside a Dinner.
-        lunch_is_shift = all(any("dinner" in column.words for column in layout.columns) for layout in layouts)
+        is_beside_dinner = bool(layouts) and all(any("dinner" in c.words for c in each.columns) for each in layouts)
         for layout in self.all_layouts:
             labels = {self._labels[column] for column in layout.columns if column in self._breaks}
-            if (lunch_is_shift and labels == {"lunch"}) or (len(labels) == 1 and layout.is_divided_by(self._breaks)):
+            if (is_beside_dinner and labels == {"lunch"}) or (len(labels) == 1 and layout.is_divided_by(self._breaks)):
                 layouts.append(layout)
         self.layouts = sorted(layouts, key=lambda layout: (layout not in self.listed, -len(layout.columns)))
 

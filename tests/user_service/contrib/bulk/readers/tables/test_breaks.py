@@ -5,7 +5,15 @@ import re
 import pytest
 
 from tests.support.system.commands import call
-from tests.support.users.imports import ALWAYS_WORKS, get_offered_options, get_week, import_lines, import_table
+from tests.support.users.imports import (
+    ALWAYS_WORKS,
+    IDA,
+    build_workbook,
+    get_offered_options,
+    get_week,
+    import_lines,
+    import_table,
+)
 
 LUNCH = ["--break-column", "Lunch"]
 MONDAY = "mon 09:00-12:00; mon 13:00-17:00"
@@ -47,7 +55,7 @@ def test_an_ambiguous_break_is_named_in_the_same_message(client):
     [
         ("9-17,30 min", "Write a range"),
         ("9-17,12:00-12:20", "quarter of an hour"),
-        ("9-17,22:00-02:00", "is at night"),
+        ("9-17,22:00-02:00", "in the daytime"),
         ("9:00 AM-5:00 PM,01:00-02:00", "Write 13:00-14:00"),
         ("4:00 PM-11:00 PM,8:00-8:30", "Write 20:00-20:30"),
         ("18-23,10:00-10:15", "Write 22:00-22:15"),
@@ -71,6 +79,8 @@ def test_a_break_that_cannot_be_placed_is_a_bad_row(client, row, cause):
         ("02:00-10:00,05:00-05:30", "mon 02:00-05:00; mon 05:30-10:00"),
         ("18-22,10:00-10:15", "mon 18:00-22:00"),
         ("14-23,12-13", "mon 14:00-23:00"),
+        ("14-23,10:00 AM-10:15 AM", "mon 14:00-23:00"),
+        ("7-11 and 16-23,8:00-8:30", "mon 07:00-08:00; mon 08:30-11:00; mon 16:00-23:00"),
         ("7-22,8:00-8:30", "mon 07:00-08:00; mon 08:30-22:00"),
         ("off,01:00-02:00", ""),
         ("9-17,closed;", "mon 09:00-17:00"),
@@ -82,14 +92,35 @@ def test_a_break_may_be_early_or_miss_the_shift(client, row, week):
     assert get_week(client) == week
 
 
+def test_a_break_that_fits_one_day_and_another_only_twelve_hours_later_needs_am(client):
+    table = "Mon,Tue,Break / 7-15,16:00-23:00,8:00-8:30"
+    options = ["--break-column", "Break"]
+
+    assert "misses the shift Tue 16:00-23:00" in import_table(table, options=options, code=1)
+    assert get_week(client) is None
+
+    import_table(f"{table}am", options=options)
+
+    assert get_week(client) == "mon 07:00-08:00; mon 08:30-15:00; tue 16:00-23:00"
+
+
+def test_a_break_on_the_24_hour_clock_may_miss_the_shift(client, tmp_path):
+    rows = [["Name", "Email", "Mon", "Lunch"], ["Ida Holm", IDA, "14-23", "10:00-10:15"]]
+    file = tmp_path / "roster.xlsx"
+    file.write_bytes(build_workbook({"Roster": rows}))
+
+    call("import_users", str(file), *LUNCH, "--24-hour")
+
+    assert get_week(client) == "mon 14:00-23:00"
+
+
 def test_each_column_of_breaks_is_subtracted(client):
     table = "Day,Start,End,Break,Lunch / Mon,9:00,17:00,10:00-10:15,12-13"
 
     message = import_table(table, code=1)
-    import_table(table, options=["--availability-column", "Day", "--break-column", "Break", *LUNCH])
+    import_table(table, options=get_offered_options(message))
 
-    assert "--break-column Break" in message
-    assert "--break-column Lunch" in message
+    assert message.count("If these times are breaks") == 1
     assert get_week(client) == "mon 09:00-10:00; mon 10:15-12:00; mon 13:00-17:00"
 
 
@@ -97,7 +128,9 @@ def test_each_column_of_breaks_is_subtracted(client):
     ("table", "week"),
     [
         ("Day,Lunch,Dinner / Mon,11-14,17-22 / Tue,11-14,", "mon 11:00-14:00; mon 17:00-22:00; tue 11:00-14:00"),
-        ("Day,Lunch / Mon,11-14", "mon 11:00-14:00"),
+        ("Day,Before lunch,After lunch / Mon,9-12,13-17", MONDAY),
+        ("Day,Hours without breaks / Mon,9-17", "mon 09:00-17:00"),
+        ("Day,Lunch shift / Mon,11-14", "mon 11:00-14:00"),
         ("Day,Lunch,Lunch end,Dinner,Dinner end / Mon,11:00,14:00,17:00,22:00", "mon 11:00-14:00; mon 17:00-22:00"),
         ("Day,Start,Break,Resume,End / Mon,9:00,12:00,13:00,17:00", MONDAY),
         ("Day,Arrival,Break,Resume,Departure / Mon,9:00,12:00,13:00,17:00", MONDAY),
@@ -244,6 +277,22 @@ def test_start_and_end_of_a_break_are_named_as_not_subtracted_and_never_offered(
         assert ALWAYS_WORKS in message
 
 
+@pytest.mark.parametrize("label", ["Lunch hour", "Coffee break", "Dinner break"])
+def test_break_is_recognized_among_other_words(label):
+    message = import_table(f"Days,Start,End,{label} start,{label} end / Mon,9:00,17:00,12:00,13:00", code=1)
+
+    assert not [line for line in message.splitlines() if "--availability-column" in line and label in line]
+    assert f"not subtracted: {label} start, {label} end." in message
+
+
+@pytest.mark.parametrize("table", ["Days,Lunch start,Lunch end / Mon,12:00,13:00", "Day,Lunch / Mon,11-14"])
+def test_lunch_alone_is_not_offered_as_hours(table):
+    message = import_table(table)
+
+    assert get_offered_options(message) == []
+    assert ALWAYS_WORKS in message
+
+
 @pytest.mark.parametrize(
     "table",
     [
@@ -267,8 +316,7 @@ def test_breaks_of_single_days_are_offered_as_breaks():
 
     assert re.findall(r"^  (--\S+ .*?) +for ", message, re.MULTILINE) == [
         "--availability-column Mon",
-        "--break-column 'Mon lunch'",
-        "--break-column 'Tue lunch'",
+        "--break-column 'Mon lunch' --break-column 'Tue lunch'",
     ]
 
 
