@@ -21,10 +21,10 @@ def counts_as_new(user: User) -> bool:
     return user.timezone == DEFAULT_TIMEZONE and not user.has_week and not user.overrides
 
 
-def validate_default_timezone(emails: Iterable[str]) -> None:
+def validate_default_timezone(emails: Iterable[str], remedy: str = "Pass one, such as") -> None:
     """Raise ValidationError if one of these users is new, and most others are not in UTC.
 
-    `emails` are those of the users who are about to get hours without a time zone.
+    `emails` are those of the users who are about to get hours without a time zone. `remedy` leads up to `--timezone`.
     """
     batches = batched(emails, _BATCH_SIZE, strict=False)
     first_batch = next(batches, None)
@@ -34,7 +34,7 @@ def validate_default_timezone(emails: Iterable[str]) -> None:
         for email, record in zip(batch, users.get_records(batch), strict=True):
             if record is None or counts_as_new(decode_user(email, record)):
                 problem = f"The new user {email} has hours but no time zone, and most users are not in UTC."
-                raise ValidationError({"timezone": [f"{problem} Pass one, such as --timezone {usual}."]})
+                raise ValidationError({"timezone": [f"{problem} {remedy} --timezone {usual}."]})
 
 
 def _find_usual_timezone() -> str | None:

@@ -63,3 +63,19 @@ def test_mistake_changes_nothing(arguments, error):
 
     assert (result.code, result.out, list_days()) == (1, "", [])
     assert error in result.err
+
+
+@pytest.mark.parametrize(("hours", "timezone"), [("9-17", "Europe/Berlin"), ("off", "Etc/UTC")])
+def test_first_override_needs_a_time_zone_if_most_users_are_not_in_utc(client, hours, timezone):
+    for email in ("bo@example.org", "cy@example.org", "di@example.org"):
+        call("create_user", email, "Colleague", "--timezone", "Europe/Berlin", "--availability", "Mon 9-17")
+    call("create_user", "new@example.org", "New")
+    command = ("set_override", "new@example.org", "2030-01-07")
+
+    assert "update_user new@example.org --timezone Europe/Berlin" in call(*command, "--hours", hours).err
+    assert client.get("/users/new@example.org/overrides").json()["overrides"] == []
+    assert call(*command, "--clear").code == 0
+
+    call("update_user", "new@example.org", "--timezone", timezone)
+
+    assert call(*command, "--hours", hours).code == 0

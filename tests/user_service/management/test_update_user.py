@@ -61,3 +61,16 @@ def test_unknown_user_and_missing_options_are_errors():
 
 def test_create_user_points_here_if_the_email_is_taken():
     assert "update_user" in call("create_user", ANN, "Ann").err
+
+
+def test_first_hours_need_a_time_zone_if_most_users_are_not_in_utc(client):
+    for email in ("bo@example.org", "cy@example.org"):
+        call("create_user", email, "Colleague", "--timezone", "Europe/Berlin", "--availability", "Mon 9-17")
+    call("create_user", "new@example.org", "New")
+    command = ("update_user", "new@example.org", "--availability", "Mon 9-17")
+
+    assert "--timezone Europe/Berlin" in call(*command).err
+    assert client.get("/users/new@example.org/availability").json()["intervals"] == []
+    assert "--timezone" not in call("update_user", "nobody@example.org", *command[2:]).err
+    assert call(*command, "--timezone", "UTC").code == 0
+    assert call(*command).code == 0

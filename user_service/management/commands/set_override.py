@@ -21,6 +21,8 @@ from user_service.services.overrides import (
     select_overrides,
     update_overrides,
 )
+from user_service.services.timezones import validate_default_timezone
+from user_service.store import users
 
 
 class Command(ServiceCommand):
@@ -55,6 +57,8 @@ class Command(ServiceCommand):
         if options["clear"]:
             edit = build_range_removal(first, last, days)
         else:
+            email = users.get(options["email"]).email
+            validate_default_timezone([email], remedy=f"Set one first, as with update_user {email}")
             edit = build_range_replacement(first, last, fields["free"], days)
         user = update_overrides(options["email"], edit)
         self.log_change("updated", identify_user(user.id))

@@ -11,7 +11,9 @@ from user_service.management.options import add_availability_argument, parse_tex
 from user_service.serializers.availability import AvailabilityInputSerializer, AvailabilitySerializer
 from user_service.serializers.forms import WEEK_TEXT
 from user_service.serializers.users import PROFILE_FIELDS, UserSerializer, UserUpdateSerializer
+from user_service.services.timezones import validate_default_timezone
 from user_service.services.users import update_user
+from user_service.store import users
 
 
 class ChangesSerializer(UserUpdateSerializer):
@@ -45,6 +47,8 @@ class Command(ServiceCommand):
         changes = ChangesSerializer.parse(data)
         if "availability" in changes:
             changes["week"] = changes.pop("availability")["free"]
+        if changes.get("week") and "timezone" not in data:
+            validate_default_timezone([users.get(options["email"]).email])
 
         user = update_user(options["email"], changes)
         self.log_change("updated", identify_user(user.id))
