@@ -30,7 +30,8 @@ def browser() -> Iterator[Browser]:
 def system(browser: Browser, tmp_path_factory: pytest.TempPathFactory) -> Iterator[System]:
     """The system, with one worker per service and a key to encrypt calendar credentials."""
     settings = {"WEB_CONCURRENCY": "1", "CALENDAR_KEYS": Fernet.generate_key().decode()}
-    with System(DATA_DIR=str(tmp_path_factory.mktemp("data")), **settings) as running:
+    # Some tests start a service with tokens on its Redis.
+    with System(DATA_DIR=str(tmp_path_factory.mktemp("data")), ACCESS="open", **settings) as running:
         yield running
 
 

@@ -226,7 +226,7 @@ def test_forged_forwarding_headers_are_replaced(stub_server: StubServer) -> None
 
 def test_open_system_serves_local_requests_through_the_gateway_but_no_proxy(running_redis: Redis) -> None:
     with (
-        Service("user-service", REDIS_URL=running_redis.url, HAS_GATEWAY="true") as users,
+        Service("user-service", REDIS_URL=running_redis.url, HAS_GATEWAY="true", ACCESS="") as users,
         Gateway(users.url) as gateway,
     ):
 

@@ -68,7 +68,7 @@ def test_service_without_access_refuses_data_that_had_tokens_even_after_a_transf
         with Service("user-service", REDIS_URL=source.url, ACCESS="token"):
             assert commands.run("user_service", "migrate_store", "--to", target.url, REDIS_URL=source.url).code == 0
 
-        with Service("user-service", REDIS_URL=target.url) as users:
+        with Service("user-service", REDIS_URL=target.url, ACCESS="") as users:
             assert_problem(requests.get(f"{users.url}/users", timeout=30), 503, MARKED)
             assert_problem(requests.delete(f"{users.url}/users/ann@example.org", timeout=30), 503, MARKED)
             health = requests.get(f"{users.url}/health", timeout=30)
@@ -77,7 +77,11 @@ def test_service_without_access_refuses_data_that_had_tokens_even_after_a_transf
 
 @pytest.mark.long
 def test_running_services_notice_that_their_data_was_replaced(tmp_path: Path) -> None:
-    with Redis(tmp_path) as own, own.client() as client, Service("user-service", REDIS_URL=own.url) as opened:
+    with (
+        Redis(tmp_path) as own,
+        own.client() as client,
+        Service("user-service", REDIS_URL=own.url, ACCESS="") as opened,
+    ):
 
         def list_users() -> int:
             return requests.get(f"{opened.url}/users", timeout=30).status_code
@@ -92,7 +96,7 @@ def test_running_services_notice_that_their_data_was_replaced(tmp_path: Path) ->
 @pytest.mark.long
 def test_data_is_marked_once_a_full_redis_has_room(tmp_path: Path) -> None:
     with Redis(tmp_path) as own, own.client() as client:
-        with Service("user-service", REDIS_URL=own.url) as users:
+        with Service("user-service", REDIS_URL=own.url, ACCESS="") as users:
             assert users.is_healthy()
         client.config_set("maxmemory", 1)
         with Service("user-service", REDIS_URL=own.url, ACCESS="token") as users:
@@ -100,7 +104,7 @@ def test_data_is_marked_once_a_full_redis_has_room(tmp_path: Path) -> None:
             client.config_set("maxmemory", 0)
             assert users.is_healthy()
 
-        with Service("user-service", REDIS_URL=own.url) as users:
+        with Service("user-service", REDIS_URL=own.url, ACCESS="") as users:
             assert requests.get(f"{users.url}/users", timeout=30).status_code == 503
 
 

@@ -193,8 +193,8 @@ class Service(Server):
     def __init__(self, name: str, port: int | None = None, **env: str) -> None:
         self.name = name
         self.url = f"http://{HOST}:{port or free_port()}"
-        # The test package that starts it may use other settings.
-        settings = {"DJANGO_SETTINGS_MODULE": f"{name.replace('-', '_')}.settings"}
+        # The test package that starts it may use other settings, and a service with tokens on the same Redis.
+        settings = {"DJANGO_SETTINGS_MODULE": f"{name.replace('-', '_')}.settings", "ACCESS": "open"}
         super().__init__(run.build_gunicorn_command(name, self.url), settings | env)
 
     @property
