@@ -217,8 +217,8 @@ class FeedForm(RemoteCalendarForm):
     url = forms.CharField(
         label=gettext_lazy("Link"),
         help_text=gettext_lazy(
-            "It starts with https: or webcal:. In Google Calendar it is the “secret address in iCal format”, in "
-            "Outlook the ICS link of a published calendar. If it needs a password, write it as "
+            "It usually starts with https: or webcal:. In Google Calendar it is the “secret address in iCal format”, "
+            "in Outlook the ICS link of a published calendar. If it needs a password, write it as "
             "https://name:password@example.org/… In the password, first write % as %25, then @ as %40, # as %23, "
             "/ as %2F, \\ as %5C and ? as %3F."
         ),
