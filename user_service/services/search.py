@@ -20,6 +20,7 @@ _BASE_LETTERS = str.maketrans("øłđ\N{LATIN SMALL LETTER DOTLESS I}", "oldi") 
 _PUNCTUATION = string.punctuation.replace("@", "") + "‘’ʼ‚“”„«»‐–—·・、。"  # noqa: RUF001
 _DROP_PUNCTUATION = str.maketrans("", "", _PUNCTUATION)
 _PUNCTUATION_TO_SPACES = str.maketrans(dict.fromkeys(_PUNCTUATION, " "))
+_PUNCTUATION_IN_NUMBER = re.compile(rf"[{re.escape(_PUNCTUATION)}](?<=\d.)(?=\d)")  # 12.1 is not 121
 
 
 def find_users(search: str, after: str, count: int) -> list[User]:
@@ -39,15 +40,19 @@ def contains_text(search: str, *values: str) -> bool:
     words = _parse_words(search)
     if not words:
         return not search.strip()  # `*` is no wildcard
-    text = _fold(" ".join(values)).translate(_DROP_PUNCTUATION)
+    text = _join(_fold(" ".join(values)))
     return all(joined in text or spaced in text for joined, spaced in words)
 
 
 @lru_cache(maxsize=16)  # one search is compared with every user
 def _parse_words(search: str) -> list[tuple[str, str]]:
     """Return both readings of each word: `Mary-Jane` finds `maryjane` and `mary jane`."""
-    words = [word for word in _fold(search).replace(",", " ").split() if word.strip(_PUNCTUATION)]
-    return [(word.translate(_DROP_PUNCTUATION), word.translate(_PUNCTUATION_TO_SPACES)) for word in words]
+    words = [word for word in re.split(r"[\s,;]", _fold(search)) if word.strip(_PUNCTUATION)]
+    return [(_join(word), word.translate(_PUNCTUATION_TO_SPACES)) for word in words]
+
+
+def _join(text: str) -> str:
+    return _PUNCTUATION_IN_NUMBER.sub(" ", text).translate(_DROP_PUNCTUATION)
 
 
 def _fold(text: str) -> str:
