@@ -11,7 +11,7 @@ from common.api.cells import Alert, Cell, Link, Period, Row
 from common.clock import current_minute
 from common.domain.timezones import DAY, to_local
 
-MAX_LINES_IN_CELL = 5
+MAX_LINES_IN_CELL = 5  # alerts are never cut
 
 
 class Table:
@@ -48,10 +48,9 @@ class Table:
                 return self._render_lines(cell)
 
     def _render_lines(self, cells: Sequence[Cell]) -> str:
-        lines = [self._render(cell) for cell in cells[:MAX_LINES_IN_CELL]]
-        if len(cells) > MAX_LINES_IN_CELL:
-            lines.append(f"and {len(cells) - MAX_LINES_IN_CELL} more")
-        return "".join(f"<div>{line}</div>" for line in lines)
+        if len(cells) > MAX_LINES_IN_CELL and not isinstance(cells[0], Alert):
+            cells = [*cells[:MAX_LINES_IN_CELL], f"and {len(cells) - MAX_LINES_IN_CELL} more"]
+        return "".join(f"<div>{self._render(cell)}</div>" for cell in cells)
 
     def _format_date(self, value: date) -> str:
         if isinstance(value, datetime):
