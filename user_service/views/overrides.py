@@ -78,7 +78,6 @@ class OverrideListView(OverrideView):
     query_serializer_class = OptionalDateRangeSerializer
     serializer_class = OverrideRangeInputSerializer
     example = {"from": "2030-08-05", "to": "2030-08-23", "intervals": []}
-    item_links = {"overrides.date": "{}"}
     scopes = {"GET": _OWNER_SCOPES, "POST": _OWNER_SCOPES, "DELETE": _OWNER_SCOPES}
 
     def get_query_serializer_class(self) -> type[StrictSerializer] | None:
