@@ -23,7 +23,9 @@ def test_format_links_repeat_a_random_suggestion(system, bob, open_page):
     links = get_format_links(page)
 
     assert requests.get(links["json"], timeout=30).json()["suggestions"][0]["start"].startswith(shown)
-    assert f"DTSTART:{re.sub('[-:]', '', shown)}Z" in requests.get(links["ics"], timeout=30).text
+    calendar_url = page.get_by_role("link", name="ics", exact=True).evaluate("link => link.href")
+    assert f"DTSTART:{re.sub('[-:]', '', shown)}Z" in requests.get(calendar_url, timeout=30).text
+    assert "ics" not in links
 
 
 @pytest.mark.parametrize(

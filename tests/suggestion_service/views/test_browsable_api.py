@@ -52,19 +52,19 @@ def test_each_row_has_the_calendar_file_of_its_own_meeting(client, store_user, c
         vevent = download(client, links["ics"])
         assert row["Time"] == f"{vevent.start:%a %-d %b %Y, %H:%M} to {vevent.end:%H:%M}"
         assert (vevent["SUMMARY"], "RRULE" in vevent) == ("Q&A", "repeat" in criteria)
-    assert "ics" not in page.text.partition("dropdown-menu")[2].partition("</ul>")[0]
+    assert (page.text.count(">json</a>"), page.text.count(">ics</a>")) == (1, 3)  # the menu has no fourth file
 
 
 @pytest.mark.parametrize("criteria", [{"prefer": "last"}, {"prefer": "random", "seed": 5}])
 def test_calendar_file_stays_the_same_meeting_as_time_passes(client, store_user, time_machine, criteria):
     now = datetime.now(UTC)
     page = client.get("/suggestions", {"attendees": store_user("ann", *ALWAYS), **criteria}, headers=HTML)
-    urls = [read_row_links(page)[0]["ics"], read_links(page)["ics"]]
-    start = download(client, urls[0]).start
+    url = read_row_links(page)[0]["ics"]
+    start = download(client, url).start
 
     time_machine.move_to(now + timedelta(minutes=61))
 
-    assert [download(client, url).start for url in urls] == [start, start]
+    assert download(client, url).start == start
 
 
 @pytest.mark.parametrize("criteria", [{}, {"repeat": "weekly"}])
@@ -80,7 +80,7 @@ def test_calendar_file_of_a_time_that_is_no_longer_free_is_an_error(client, stor
 
 def test_format_links_repeat_a_posted_query(client, store_user):
     attendees = [store_user("ann+1", "monday 09-12"), store_user("bob", "monday 10-12")]
-    query = {"attendees": attendees, "names": False, "prefer": "random", "step": 5, "pools": [], **FUTURE_WEEK}
+    query = {"attendees": attendees, "names": False, "prefer": "random", "step": 5.0, "pools": [], **FUTURE_WEEK}
 
     page = client.post("/suggestions", query, format="json", headers=HTML)
 

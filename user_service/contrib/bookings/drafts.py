@@ -1,7 +1,7 @@
 """The values with which the form of a booking opens in the browsable API: stored ones, or the draft of a link.
 
 A draft saves nothing. `draft=new` has the fields of a suggestion in its query, or `booking` and `replaces` for a date
-of a series. `draft=move` has the new `start` and `end` of a stored booking.
+of a series. `draft=move` has the new `start`, `end` and `attendees` of a stored booking.
 """
 
 from collections.abc import Mapping
@@ -30,17 +30,25 @@ from user_service.fields import DateField
 
 _SLOT_FIELDS = ("start", "end")
 _SERIES_FIELDS = ("repeat", "until", "skipped")
-_SUGGESTION_FIELDS = ("attendees", *_SLOT_FIELDS, "timezone", "buffer", *_SERIES_FIELDS)
+_MOVE_FIELDS = ("attendees", *_SLOT_FIELDS)
+_SUGGESTION_FIELDS = (*_MOVE_FIELDS, "timezone", "buffer", *_SERIES_FIELDS)
 
 
-def build_form_values(booking: EventAggregate) -> dict[str, Any]:
-    """Return the values of a stored booking, in local time."""
+def get_local_timezone(booking: EventAggregate) -> str:
+    """Return the time zone in which the form and the table show a booking."""
+    event = booking.event
+    assert event.api_booking, "only an API booking has a form"
+    name = event.timezone if event.series else event.api_booking.invitation_timezone
+    return name or find_local_timezone(list(booking.participants))
+
+
+def build_form_values(booking: EventAggregate, /, **changes: Any) -> dict[str, Any]:
+    """Return the values of a stored booking with some changes, in local time."""
     values = build_editable_body(BookingInputSerializer.shared(), BookingSerializer.serialize(booking))
     values.pop("metadata", None)  # a form has no control for it, and a PUT without it keeps it
     if not values["buffer"]:
         del values["buffer"]  # any value would unfold the further fields
-    values["timezone"] = values.get("timezone") or find_local_timezone(values["attendees"])
-    return _localize(values)
+    return _localize({**values, "timezone": get_local_timezone(booking), **changes})
 
 
 def build_draft(caller: Caller, booking_id: str, query: QueryDict) -> dict[str, Any]:
@@ -56,8 +64,8 @@ def build_draft(caller: Caller, booking_id: str, query: QueryDict) -> dict[str, 
     if validate_path_param(DRAFT_PARAM, ChoiceField(choices=list(Draft)), sent[DRAFT_PARAM]) == Draft.MOVE:
         booking = _get_booking_to_change(caller, booking_id)
         if booking.event.series:
-            raise build_field_error(DRAFT_PARAM, "This is a series. Open it, and change one of its dates.", "invalid")
-        return _localize(build_form_values(booking) | {name: sent[name] for name in _SLOT_FIELDS if name in sent})
+            raise build_field_error(DRAFT_PARAM, "This is a series. Open it, and use Change this date.", "invalid")
+        return build_form_values(booking, **{name: sent[name] for name in _MOVE_FIELDS if name in sent})
     with suppress(UnknownBooking):
         get_booking(caller, booking_id)
         raise build_field_error(DRAFT_PARAM, "This id has a booking now. To make another, open Bookings.", "invalid")
@@ -77,9 +85,9 @@ def _build_replacement(series: EventAggregate, sent: Mapping[str, Any]) -> dict[
     slot = series.event.meetings_by_date.get(day)
     if slot is None:
         raise build_field_error("replaces", "The series has no meeting on this date. Open it again.", "invalid")
-    values = {name: value for name, value in build_form_values(series).items() if name not in _SERIES_FIELDS}
-    values.update(format_api_slot(slot, series.event.tz), booking=sent["booking"], replaces=day.isoformat())
-    return _localize(values)
+    times = format_api_slot(slot, series.event.tz)
+    values = build_form_values(series, **times, booking=sent["booking"], replaces=day.isoformat())
+    return {name: value for name, value in values.items() if name not in _SERIES_FIELDS}
 
 
 def _localize(values: Mapping[str, Any]) -> dict[str, Any]:

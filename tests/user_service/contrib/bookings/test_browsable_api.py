@@ -60,6 +60,23 @@ def test_header_leads_to_the_bookings_with_their_conflicts_in_words(api_request,
     assert read_row_links(page)[0] == {MARKUP: "/bookings/a%3F1"}
 
 
+def test_conflicts_are_never_cut(api_request, book, visit):
+    book("s", hour(9), ANN, **WEEKLY | {"until": "2030-02-18"})
+    api_request("POST", f"/users/{ANN}/overrides", DAY_OFF | {"from": "2030-01-07", "to": "2030-02-18"})
+
+    [row] = read_rows(visit("/bookings?conflicts=true&start=2030-01-07&end=2030-02-19"))
+
+    assert row["Conflicts"].count("day off") == 7
+
+
+def test_link_without_times_opens_the_stored_booking(book, visit):
+    book("a", hour(9), timezone="Europe/Berlin")
+
+    page = visit("/bookings/a?draft=move")
+
+    assert (page.status_code, read_controls(page)["start"]) == (200, "2030-01-07T10:00")
+
+
 def test_every_link_to_a_list_asks_for_conflicts(book, visit):
     book("a", hour(9))
 
@@ -182,24 +199,25 @@ def test_link_changes_only_the_time_in_the_form_and_saves_nothing(api_request, b
 
 
 @pytest.mark.parametrize(
-    ("url", "status"),
+    ("url", "status", "message"),
     [
-        ("/bookings/canceled?draft=move", 404),
-        ("/bookings/series?draft=move", 400),
-        ("/bookings?draft=new&booking=canceled&replaces=2030-01-07", 404),
-        ("/bookings?draft=new&booking=series&replaces=x", 400),
-        ("/bookings?draft=new&start=x", 400),
-        ("/bookings?draft=new&timezone=x", 400),
-        ("/bookings/series?draft=x", 400),
-        ("/bookings/series?draft=new", 400),
+        ("/bookings/canceled?draft=move", 404, "no such booking"),
+        ("/bookings/series?draft=move", 400, "Change this date"),
+        ("/bookings?draft=new&booking=canceled&replaces=2030-01-07", 404, "no such booking"),
+        ("/bookings?draft=new&booking=series&replaces=x", 400, "replaces: "),
+        ("/bookings?draft=new&start=x", 400, "start: "),
+        ("/bookings?draft=new&timezone=x", 400, "timezone: "),
+        ("/bookings/series?draft=x", 400, "draft: "),
+        ("/bookings/series?draft=new", 400, "This id has a booking now"),
     ],
 )
-def test_link_that_cannot_fill_the_form_is_an_error(book, visit, url, status):
+def test_link_that_cannot_fill_the_form_is_an_error(book, visit, url, status, message):
     book("series", hour(9), **WEEKLY)
 
     page = visit(url)
 
-    assert (page.status_code, bool(read_messages(page, "alert"))) == (status, True)
+    assert page.status_code == status
+    assert message in read_messages(page, "alert")
 
 
 @pytest.mark.parametrize("path", ["/bookings", "/bookings/a"])
