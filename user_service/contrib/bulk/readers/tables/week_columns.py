@@ -21,7 +21,7 @@ _SHIFT = re.compile("days?|workingdays|(?:start|end|from|to|in|out)(?:time)?|tim
 _START = re.compile(r"\b(?:starts?|begin|from|in|first day|von|beginn|debut|desde|inicio)\b(?: times?)?(?: \d$)?")
 _END = re.compile(r"\b(?:ends?|finish|to|until|out|last day|bis|ende|fin|hasta)\b(?: times?)?(?: \d$)?")
 _DAYS_OFF = re.compile(r"\b(?:off|not?|non|rest|unavailable|closed|except)\b")
-_SHIFT_WORDS = r"\b(?:shift|before|after|pre|post|with|without|incl\w*|excl\w*|vor|nach|ohne)\b"  # as in After lunch
+_SHIFT_WORDS = r"\b(?:shift(?! break)|before|after|pre|post|with|without|no|minus|less|incl\w*|excl\w*|vor|nach|ohne)\b"
 _BREAK = re.compile(rf"(?!.*{_SHIFT_WORDS}).*\b(?:lunch|meal|break|(?:mittags)?pause|descanso)(?:s|time)?\b")
 _ABSENCE = re.compile(
     r"absen[ct]|(?<!last )\bleave\b(?! time)|vacation|holiday|time off|\bpto\b|\bsick|out of office|"

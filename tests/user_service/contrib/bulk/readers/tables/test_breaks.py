@@ -130,6 +130,7 @@ def test_each_column_of_breaks_is_subtracted(client):
         ("Day,Lunch,Dinner / Mon,11-14,17-22 / Tue,11-14,", "mon 11:00-14:00; mon 17:00-22:00; tue 11:00-14:00"),
         ("Day,Before lunch,After lunch / Mon,9-12,13-17", MONDAY),
         ("Day,Hours without breaks / Mon,9-17", "mon 09:00-17:00"),
+        ("Day,Hours minus lunch / Mon,9-17", "mon 09:00-17:00"),
         ("Day,Lunch shift / Mon,11-14", "mon 11:00-14:00"),
         ("Day,Lunch,Lunch end,Dinner,Dinner end / Mon,11:00,14:00,17:00,22:00", "mon 11:00-14:00; mon 17:00-22:00"),
         ("Day,Start,Break,Resume,End / Mon,9:00,12:00,13:00,17:00", MONDAY),
@@ -277,7 +278,7 @@ def test_start_and_end_of_a_break_are_named_as_not_subtracted_and_never_offered(
         assert ALWAYS_WORKS in message
 
 
-@pytest.mark.parametrize("label", ["Lunch hour", "Coffee break", "Dinner break"])
+@pytest.mark.parametrize("label", ["Lunch hour", "Coffee break", "Dinner break", "Shift break"])
 def test_break_is_recognized_among_other_words(label):
     message = import_table(f"Days,Start,End,{label} start,{label} end / Mon,9:00,17:00,12:00,13:00", code=1)
 
