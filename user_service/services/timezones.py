@@ -34,7 +34,7 @@ def validate_default_timezone(emails: Iterable[str], remedy: str = "Pass one, su
         for email, record in zip(batch, users.get_records(batch), strict=True):
             if record is None or counts_as_new(decode_user(email, record)):
                 problem = f"The new user {email} has hours but no time zone, and most users are not in UTC."
-                raise ValidationError({"timezone": [f"{problem} {remedy} --timezone {usual}."]})
+                raise ValidationError({"timezone": [f"{problem} {remedy} --timezone {usual}. For UTC, write Etc/UTC."]})
 
 
 def _find_usual_timezone() -> str | None:
