@@ -162,7 +162,7 @@ def main() -> None:
                 endpoint_results = list(benchmark.measure_endpoints(factory))
                 group_results = list(benchmark.measure_groups(factory))
         busy_time_results = benchmark.measure_busy_times()
-        bytes_per_response, event_results = events.measure(system, EVENT_COUNT, seconds)
+        bytes_per_answer, event_results = events.measure(system, EVENT_COUNT, seconds)
     console.print(
         tables.endpoints_table(endpoint_results),
         tables.groups_table(group_results),
@@ -170,7 +170,7 @@ def main() -> None:
     )
     console.print(tables.scaling_table(scaling_results), tables.events_table(event_results))
     console.print("Bytes in Redis for each user:", ", ".join(f"{size:.0f}" for size in bytes_per_user))
-    console.print(f"Bytes in Redis for each response to an event: {bytes_per_response:.0f}")
+    console.print(f"Bytes in Redis for each answer to an event: {bytes_per_answer:.0f}")
     if options.picture:
         chart.draw(group_results, scaling_results, options.picture)
     console.print(tables.topologies_table(nodes.measure(seconds)))

@@ -21,7 +21,7 @@ DATES = [f"2030-01-{day:02}" for day in range(7, 12)]
 EVENT = {"title": "Team lunch", "timezone": ZONES[0], "dates": DATES, "start": "09:00", "end": "17:00"}
 
 
-def build_response(rng: random.Random) -> dict[str, object]:
+def build_answer(rng: random.Random) -> dict[str, object]:
     """Return a response with two hours or more on each date."""
     starts = [rng.randrange(8, 15) for _ in DATES]
     hours = [(f"{start:02}:00", f"{start + rng.randrange(2, 6):02}:00") for start in starts]
@@ -36,14 +36,12 @@ def measure(system: System, count: int, seconds: float) -> tuple[float, dict[str
         env = os.environ | {"REDIS_URL": system.redis_url, "DJANGO_SETTINGS_MODULE": "user_service.settings"}
         command = [sys.executable, "-m", __name__, str(count)]
         output = subprocess.run(command, cwd=ROOT, env=env, check=True, capture_output=True, text=True).stdout
-        bytes_per_response = (client.info("memory")["used_memory"] - before) / (count * PARTICIPANTS)
+        bytes_per_answer = (client.info("memory")["used_memory"] - before) / (count * PARTICIPANTS)
     event_ids = output.split()[:MAX_QUERIED_EVENTS]
     rng = random.Random(0)
     batches = {
-        "PUT a new response": [
-            Request(
-                "PUT", system.users, f"/events/{event}/people/New{number}", json.dumps(build_response(rng)).encode()
-            )
+        "PUT a new answer": [
+            Request("PUT", system.users, f"/events/{event}/people/New{number}", json.dumps(build_answer(rng)).encode())
             for number in range(100)
             for event in event_ids
         ],
@@ -57,7 +55,7 @@ def measure(system: System, count: int, seconds: float) -> tuple[float, dict[str
             for event in event_ids
         ],
     }
-    return bytes_per_response, {name: run_sequentially(requests, seconds) for name, requests in batches.items()}
+    return bytes_per_answer, {name: run_sequentially(requests, seconds) for name, requests in batches.items()}
 
 
 def store(count: int) -> None:
@@ -66,8 +64,8 @@ def store(count: int) -> None:
 
     django.setup()
     from user_service.contrib.events.serializers.events import EventCreateSerializer  # noqa: PLC0415
-    from user_service.contrib.events.serializers.participants import ResponseInputSerializer  # noqa: PLC0415
-    from user_service.contrib.events.services.answering import save_response  # noqa: PLC0415
+    from user_service.contrib.events.serializers.participants import AnswerInputSerializer  # noqa: PLC0415
+    from user_service.contrib.events.services.answering import save_answer  # noqa: PLC0415
     from user_service.contrib.events.services.events import create_event  # noqa: PLC0415
     from user_service.contrib.meetings.permissions import Credentials  # noqa: PLC0415
 
@@ -78,9 +76,9 @@ def store(count: int) -> None:
     for _ in range(count):
         event_id = create_event(event_input).aggregate.event.id
         for number in range(PARTICIPANTS):
-            response = ResponseInputSerializer(data=build_response(rng))
-            response.is_valid(raise_exception=True)
-            save_response(event_id, f"Person {number}", response.save(), Credentials())
+            answer = AnswerInputSerializer(data=build_answer(rng))
+            answer.is_valid(raise_exception=True)
+            save_answer(event_id, f"Person {number}", answer.save(), Credentials())
         sys.stdout.write(f"{event_id}\n")
 
 

@@ -37,12 +37,12 @@ def send(method: str, url: str, body: Any = None, key: str = "") -> requests.Res
     return requests.request(method, url, json=body, headers=headers, timeout=60)
 
 
-def create_event(users_url: str, responses: Sequence[dict[str, Any]]) -> tuple[str, str]:
+def create_event(users_url: str, answers: Sequence[dict[str, Any]]) -> tuple[str, str]:
     """Create an event with these responses. Return its URL and the organizer's key."""
     created = send("POST", f"{users_url}/events", ALL_WEEK_EVENT).json()
     event_url = f"{users_url}/events/{created['id']}"
-    for number, response in enumerate(responses):
-        assert send("PUT", f"{event_url}/people/{number}", response).status_code == 201
+    for number, answer in enumerate(answers):
+        assert send("PUT", f"{event_url}/people/{number}", answer).status_code == 201
     return event_url, created["key"]
 
 
@@ -74,7 +74,7 @@ def time_series_suggestion(users_url: str, suggestions_url: str, zones: Sequence
     return time.monotonic() - started
 
 
-def build_largest_response(number: int) -> dict[str, Any]:
+def build_largest_answer(number: int) -> dict[str, Any]:
     """Return a response with as many separate intervals as a week can have. Half of them are `if_needed`."""
     return {
         "timezone": ZONES[number * len(ZONES) // GROUP_SIZES[-1]],
@@ -94,7 +94,7 @@ def build_largest_response(number: int) -> dict[str, Any]:
 def measure_largest_event(services: Sequence[Service]) -> Iterator[str]:
     """Yield how a year-long query of the largest event is rejected, and the memory used by the largest valid query."""
     users_url, _, suggestions_url = (service.url for service in services)
-    event_url, _ = create_event(users_url, [build_largest_response(number) for number in range(GROUP_SIZES[-1])])
+    event_url, _ = create_event(users_url, [build_largest_answer(number) for number in range(GROUP_SIZES[-1])])
     body = {"event": event_url.rpartition("/")[2], **YEAR_WINDOW, **SERIES_OPTIONS}
     rejection = send("POST", f"{suggestions_url}/suggestions", body)
     assert rejection.status_code == 400, rejection.text

@@ -76,7 +76,7 @@ def store_bookings(bookings: Sequence[Booking]) -> Mapping[str, Mapping[str, Int
             Event(id=event_id, created_at=now, key_digest=NO_KEY, title="Visit", origin=origin, slot=slot)
         )
         seen = LocalHours({day.isoformat(): week.ALL_DAY for day in origin.to_poll(slot).dates}, "UTC")
-        blank = Participant(name="", key_digest=NO_KEY, responded_at=now)
+        blank = Participant(name="", key_digest=NO_KEY, answered_at=now)
         participants = {
             each: replace(blank, name=each, answer=Week(owner=Owner(user_ids[each], each), seen=seen))
             for each in attendees

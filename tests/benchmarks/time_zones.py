@@ -26,7 +26,7 @@ DATES = [str(FIRST_DATE + timedelta(days=number)) for number in range(DATE_COUNT
 ZONES = sorted(timezones.get_timezone_names())
 
 
-def build_response(rng: random.Random) -> list[dict[str, object]]:
+def build_answer(rng: random.Random) -> list[dict[str, object]]:
     """Return two intervals for each date, of which one is `if_needed`."""
     intervals: list[dict[str, object]] = []
     for day in DATES:
@@ -49,7 +49,7 @@ def create_event(users_url: str) -> str:
     created = requests.post(f"{users_url}/events", json=event, timeout=30).json()
     with requests.Session() as session:
         for number, zone in enumerate(rng.sample(ZONES, PARTICIPANTS)):
-            body = {"timezone": zone, "intervals": build_response(rng)}
+            body = {"timezone": zone, "intervals": build_answer(rng)}
             url = f"{users_url}/events/{created['id']}/people/{number}"
             assert session.put(url, json=body, timeout=30).status_code == 201
     return str(created["id"])

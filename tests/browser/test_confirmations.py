@@ -111,7 +111,7 @@ def test_reschedule_names_an_attendee_who_has_unsubscribed(office, mail_server, 
 
 def test_each_confirmation_of_a_series_lists_its_skipped_weeks(system, open_page):
     poll = Event(system, dates=None, weekdays=["tuesday", "wednesday"])
-    poll.respond("Dora", "09:00", "17:00", "tuesday")
+    poll.answer("Dora", "09:00", "17:00", "tuesday")
     series = {"repeat": "weekly", "until": "2030-01-31", "skipped": ["2030-01-15"]}
     poll.call("PUT", "/slot", start="2030-01-08T09:00:00Z", end="2030-01-08T10:00:00Z", **series)
     page = open_page(poll.organizer_link, timezone_id=TIMEZONE)
@@ -128,7 +128,7 @@ def test_each_confirmation_of_a_series_lists_its_skipped_weeks(system, open_page
 
 def test_poll_with_marked_dates_cannot_switch_to_weekdays(system, open_page):
     poll = Event(system)
-    poll.respond("Dora", "09:00", "12:00")
+    poll.answer("Dora", "09:00", "12:00")
     page = open_page(poll.organizer_link, timezone_id=TIMEZONE)
     page.get_by_role("link", name="Edit poll").click()
     page.get_by_role("radio", name="Days of the week").check()

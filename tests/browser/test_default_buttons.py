@@ -14,8 +14,8 @@ pytestmark = pytest.mark.extended
 
 def test_enter_saves_who_must_come(system, open_page):
     event = Event(system)
-    event.respond("Ann", "10:00", "11:00", key=event.key)
-    event.respond("Ben", "10:00", "11:00")
+    event.answer("Ann", "10:00", "11:00", key=event.key)
+    event.answer("Ben", "10:00", "11:00")
     page = open_page(event.organizer_link, timezone_id=TIMEZONE)
     page.get_by_text("Choose who must come").click()
     page.get_by_role("checkbox", name="Ben").check()

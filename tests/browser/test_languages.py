@@ -54,7 +54,7 @@ def test_guest_pages_are_fully_translated(open_page: OpenPage, system: System, l
         assert find_untranslated_messages(page, catalog) == []
         assert page.evaluate("document.documentElement.scrollWidth") <= PHONE["viewport"]["width"]
 
-    def respond(page: Page, name: str) -> None:
+    def answer(page: Page, name: str) -> None:
         page.get_by_label(translate("Your name"), exact=True).fill(name)
         page.locator("#answer").get_by_role("gridcell", name="10:00").click()
         page.get_by_role("button", name=translate("Save"), exact=True).click()
@@ -68,20 +68,20 @@ def test_guest_pages_are_fully_translated(open_page: OpenPage, system: System, l
     ann.locator(f".calendar [value='{DAY}']").check()
     create.click()
     link = ann.get_by_label(translate("Link for everyone")).input_value()
-    respond(ann, "Ann")
+    answer(ann, "Ann")
     expect(ann.locator("#best li")).to_contain_text(
         catalog["%(name)s can come. No one else has answered yet"][0] % {"name": "Ann"}
     )
     check(ann)
 
     ben.goto(link)
-    respond(ben, "Ann")
+    answer(ben, "Ann")
     expect(ben.locator("#answer")).to_contain_text(
         translate("%(name)s has answered already. If that is you, use your personal link; otherwise add an initial.")
         % {"name": "Ann"}
     )
     check(ben)
-    respond(ben, "Ben")
+    answer(ben, "Ben")
     expect(ben.locator("#people li")).to_have_count(2)
 
     ann.reload()

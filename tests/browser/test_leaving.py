@@ -7,7 +7,7 @@ import requests
 from playwright.sync_api import expect
 
 from tests.support.browsers.browser import SWITCH_TAB, TIMEZONE
-from tests.support.browsers.event_page import DAY, Event, hour_cell, paint, respond
+from tests.support.browsers.event_page import DAY, Event, answer, hour_cell, paint
 from tests.support.system.servers import eventually
 
 pytestmark = pytest.mark.extended
@@ -158,8 +158,8 @@ def test_unmarking_the_last_hour_is_saved(dora, poll):
     assert (poll.participant_names, poll.hours("Dora")) == (["Dora"], [])
 
 
-def test_response_that_was_removed_elsewhere_is_not_called_saved(dora, poll):
-    respond(dora, "Dora", "10:00")
+def test_answer_that_was_removed_elsewhere_is_not_called_saved(dora, poll):
+    answer(dora, "Dora", "10:00")
     paint(dora, "11:00")
 
     poll.call("DELETE", "/people/Dora")

@@ -10,7 +10,7 @@ import requests
 from playwright.sync_api import expect
 
 from tests.support.browsers.browser import PHONE, TIMEZONE, OpenPage, get_center
-from tests.support.browsers.event_page import DAY, Event, respond, save
+from tests.support.browsers.event_page import DAY, Event, answer, save
 from tests.support.system.servers import System
 from tests.support.users import factories
 
@@ -44,14 +44,14 @@ def test_guest_can_mark_every_hour_of_sixty_days(open_page: OpenPage, system: Sy
     assert ben.evaluate("document.documentElement.scrollWidth <= innerWidth")
 
 
-def test_last_guest_responds_and_prints_and_the_next_is_rejected(open_page: OpenPage, system: System) -> None:
+def test_last_guest_answers_and_prints_and_the_next_is_rejected(open_page: OpenPage, system: System) -> None:
     event = Event(system, dates=[str(day) for day in DATES], start="00:00", end="24:00")
     for number in range(249):
-        event.respond(f"Guest {number}", "00:00", "24:00", DATES[number % len(DATES)])
+        event.answer(f"Guest {number}", "00:00", "24:00", DATES[number % len(DATES)])
     late = open_page(event.link, timezone_id=TIMEZONE, **PHONE)
 
     ben = open_page(event.link, timezone_id=TIMEZONE, **PHONE)
-    respond(ben, "Ben", "10:00")
+    answer(ben, "Ben", "10:00")
     late.get_by_label("Your name", exact=True).fill("Cleo")
     late.get_by_role("button", name="Save", exact=True).click()
 

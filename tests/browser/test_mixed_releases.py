@@ -59,11 +59,11 @@ def save(page):
 def test_poll_keeps_the_marks_of_the_page_and_of_another_device(system, browser, urls):
     for page, foreign in iter_mixed_pages(browser, urls):
         poll = Event(system)
-        key = poll.respond("Dora", "09:00", "10:00")
+        key = poll.answer("Dora", "09:00", "10:00")
         page.goto(f"{poll.link.removeprefix(system.users)}#{key}")
         expect(hour_cell(page, "09:00")).to_have_attribute("aria-selected", "true")
         page.wait_for_load_state()
-        poll.respond("Dora", "09:00", "11:00", key=key)
+        poll.answer("Dora", "09:00", "11:00", key=key)
 
         hour_cell(page, "12:00").click()
         save(page)

@@ -66,7 +66,7 @@ def open_visitor(request: pytest.FixtureRequest) -> OpenBrowser:
     return opener
 
 
-def respond(visitor: Visitor, name: str, first: str, last: str) -> None:
+def answer(visitor: Visitor, name: str, first: str, last: str) -> None:
     """Paint some hours, and save them under a name."""
     visitor.fill(field("Your name"), name)
     assert visitor.drag(hour(first), hour(last)) == ""
@@ -79,7 +79,7 @@ def test_group_schedules_a_meeting(open_visitor: OpenBrowser, system: System) ->
     ann.click(f"//input[@aria-label='{DAY:%A %-d %B}']")
     ann.click(button("Create the link"))
     url = ann.read(field("Link for everyone"))
-    respond(ann, "Ann", "10 AM", "12 PM")
+    answer(ann, "Ann", "10 AM", "12 PM")
     ben = open_visitor(url)
     ben.fill(field("Your name"), "Ben")
     assert ben.drag(hour("11 AM"), hour("2 PM")) == ""
@@ -111,7 +111,7 @@ def test_grid_begins_at_half_past(open_visitor: OpenBrowser, system: System) -> 
     event = Event(system, start="18:30", end="21:30")
     ben = open_visitor(event.link)
 
-    respond(ben, "Ben", "6:30 PM", "7 PM")
+    answer(ben, "Ben", "6:30 PM", "7 PM")
 
     eventually(lambda: event.hours("Ben") == ["18:30-19:30"], "the response")
 
@@ -119,7 +119,7 @@ def test_grid_begins_at_half_past(open_visitor: OpenBrowser, system: System) -> 
 def test_different_name_needs_confirmation(open_visitor: OpenBrowser, system: System) -> None:
     event = Event(system)
     ann = open_visitor(event.link)
-    respond(ann, "Ann", "10 AM", "12 PM")
+    answer(ann, "Ann", "10 AM", "12 PM")
     ann.fill(field("Your name"), "Carl")
     ann.click(hour("9 AM"))
     ann.wait_for(text("Is Ann now called Carl?"))
@@ -135,7 +135,7 @@ def test_different_name_needs_confirmation(open_visitor: OpenBrowser, system: Sy
 def test_tab_of_a_removed_participant_never_switches_to_another(open_visitor: OpenBrowser, system: System) -> None:
     event = Event(system)
     ann = open_visitor(event.link)
-    respond(ann, "Ann", "10 AM", "12 PM")
+    answer(ann, "Ann", "10 AM", "12 PM")
     with ann.use_tab(event.link):
         ann.click(button("Answer as someone else"))
         ann.wait_for(button("I’m Ann"))
@@ -152,14 +152,14 @@ def test_tab_of_a_removed_participant_never_switches_to_another(open_visitor: Op
 
     ann.wait_for(f"{hour('10 AM')}[@aria-selected='false']")
     assert ann.read(field("Your name")) == ""
-    respond(ann, "Ann", "11 AM", "12 PM")
+    answer(ann, "Ann", "11 AM", "12 PM")
 
     eventually(lambda: event.participant_names == ["Ann", "Carl"], "Ann's new response")
     assert event.hours("Ann") == ["11:00-13:00"]
     assert event.hours("Carl") == ["14:00-15:00"]
 
 
-def test_response_is_intact_after_the_back_button(open_visitor: OpenBrowser, system: System) -> None:
+def test_answer_is_intact_after_the_back_button(open_visitor: OpenBrowser, system: System) -> None:
     event = Event(system)
     ann = open_visitor(event.link)
     ann.fill(field("Your name"), "Ann")

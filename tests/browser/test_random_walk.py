@@ -115,7 +115,7 @@ def list_hours(intervals, get_day):
     }
 
 
-def test_response_has_the_entered_marks(visitor, system, seed):
+def test_answer_has_the_entered_marks(visitor, system, seed):
     poll = Event(system, **ORIGINAL)
     visitor.open(poll.link)
     walk = Walk(visitor, seed, marked=[])

@@ -93,7 +93,7 @@ def read_marks(visitor):
     return sorted(read_form(visitor, "#answer").get("free", []))
 
 
-def respond(visitor, url, day=TUESDAY):
+def answer(visitor, url, day=TUESDAY):
     visitor.open(url)
     visitor.fill(field("Your name"), "Kim")
     visitor.click(hour("12 PM", day))
@@ -118,9 +118,9 @@ def fetch_week(system, user):
         pytest.param({"start": "08:00"}, id="earlier start", marks=extended),
     ],
 )
-def test_open_response_keeps_its_hours_when_the_poll_changes(visitor, system, change):
+def test_open_answer_keeps_its_hours_when_the_poll_changes(visitor, system, change):
     event = Event(system, dates=[str(MONDAY), str(TUESDAY)])
-    respond(visitor, event.link)
+    answer(visitor, event.link)
     visitor.evaluate("document.body.dataset.old = ''")
 
     event.call("PATCH", **change)
@@ -135,9 +135,9 @@ def test_open_response_keeps_its_hours_when_the_poll_changes(visitor, system, ch
 
 
 @extended
-def test_response_keeps_its_day_when_an_hour_of_today_passes(visitor, system, serve_at):
+def test_answer_keeps_its_day_when_an_hour_of_today_passes(visitor, system, serve_at):
     event = Event(system, dates=[str(MONDAY), str(TUESDAY), str(WEDNESDAY)])
-    respond(visitor, event.link.replace(system.users, serve_at(at(MONDAY, "09:10"))))
+    answer(visitor, event.link.replace(system.users, serve_at(at(MONDAY, "09:10"))))
     visitor.click(button("Save"))
     visitor.click(hour("2 PM", TUESDAY))
     visitor.wait_for(SAVED)
@@ -150,7 +150,7 @@ def test_response_keeps_its_day_when_an_hour_of_today_passes(visitor, system, se
 
 @extended
 @pytest.mark.parametrize("step", ["reload", "back"])
-def test_response_keeps_its_days_after_it_stops_following_a_week(visitor, system, week_url, step):
+def test_answer_keeps_its_days_after_it_stops_following_a_week(visitor, system, week_url, step):
     event = Event(system, dates=[str(MONDAY), str(TUESDAY), str(WEDNESDAY)])
     visitor.open(week_url)
     visitor.click(button("Save"))
@@ -169,9 +169,9 @@ def test_response_keeps_its_days_after_it_stops_following_a_week(visitor, system
 
 
 @extended
-def test_removed_response_does_not_return_after_a_reload(visitor, system):
+def test_removed_answer_does_not_return_after_a_reload(visitor, system):
     event = Event(system, dates=[str(TUESDAY)])
-    respond(visitor, event.link)
+    answer(visitor, event.link)
 
     event.call("DELETE", "/people/Kim")
     visitor.reload()
@@ -181,9 +181,9 @@ def test_removed_response_does_not_return_after_a_reload(visitor, system):
 
 @extended
 @in_firefox_and_chromium
-def test_removed_response_does_not_return_after_back(visitor, system):
+def test_removed_answer_does_not_return_after_back(visitor, system):
     event = Event(system, dates=[str(TUESDAY)])
-    respond(visitor, event.link)
+    answer(visitor, event.link)
     visitor.click(MENU_LINK)
     event.call("DELETE", "/people/Kim")
     with visitor.use_tab(event.link):  # replaces the cached page
@@ -208,7 +208,7 @@ def test_edit_form_has_the_saved_dates_after_back(visitor, system):
 
 
 @in_all_browsers
-def test_edits_survive_back_from_a_confirmation_even_if_someone_responds(visitor, system):
+def test_edits_survive_back_from_a_confirmation_even_if_someone_answers(visitor, system):
     event = Event(system, dates=[str(TUESDAY)])
     event.schedule("10:00", "11:00", TUESDAY)
     open_edit_form(visitor, event)
@@ -216,7 +216,7 @@ def test_edits_survive_back_from_a_confirmation_even_if_someone_responds(visitor
     visitor.click(date_box(FRIDAY))
     visitor.click(button("Save"))
     visitor.wait_for(text("Keep the scheduled time?"))
-    event.respond("Ben", "10:00", "12:00", TUESDAY, event.key)
+    event.answer("Ben", "10:00", "12:00", TUESDAY, event.key)
 
     visitor.back()
 

@@ -47,7 +47,7 @@ def test_input_entered_before_scripts_load_is_preserved(system: System, open_pag
     expect(page.locator(".facts")).to_contain_text(f"{ELSEWHERE} time")
 
 
-def test_response_started_before_scripts_load_is_preserved(system: System, open_page: OpenPage) -> None:
+def test_answer_started_before_scripts_load_is_preserved(system: System, open_page: OpenPage) -> None:
     page, arrive = open_with_delayed_scripts(open_page, Event(system, timezone="UTC").link)
     expect(page.locator(".facts")).to_contain_text(f"{ELSEWHERE} time")
     page.get_by_label("Your name", exact=True).fill("Ben")
@@ -62,7 +62,7 @@ def test_response_started_before_scripts_load_is_preserved(system: System, open_
 
 def test_personal_link_opens_before_scripts_load(system: System, open_page: OpenPage) -> None:
     event = Event(system)
-    page, arrive = open_with_delayed_scripts(open_page, f"{event.link}#{event.respond('Ben', '10:00', '11:00')}")
+    page, arrive = open_with_delayed_scripts(open_page, f"{event.link}#{event.answer('Ben', '10:00', '11:00')}")
     name = page.get_by_label("Your name", exact=True)
     expect(name).to_have_value("Ben")
     name.fill("Benjamin")
@@ -260,7 +260,7 @@ def test_times_are_correct_in_a_browser_with_outdated_time_zone_data(
     system: System, open_page: OpenPage, ann: str
 ) -> None:
     event = Event(system)
-    event.respond("Ben", "09:00", "12:00")
+    event.answer("Ben", "09:00", "12:00")
     page = open_page("about:blank", timezone_id="Europe/London")
     page.add_init_script(OUTDATED_RULES_SCRIPT)
     page.goto(event.organizer_link)

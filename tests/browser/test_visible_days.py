@@ -40,7 +40,7 @@ def open_heatmap_page(page: Page) -> None:
 def open_with_both_grids(open_page: OpenPage, system: System, poll: PollAbroad) -> Page:
     """Open a poll on a small phone, with its heat map expanded."""
     event = Event(system, **poll.fields)
-    event.respond("Ann", "08:00", "22:00", TUESDAY)
+    event.answer("Ann", "08:00", "22:00", TUESDAY)
     page = open_page(event.link, timezone_id=poll.guest_zone, **PHONE | {"viewport": {"width": 390, "height": 500}})
     open_heatmap(page)
     expect(page.locator("#heatmap td button").first).to_be_visible()
@@ -128,7 +128,7 @@ def test_arrow_keys_reach_the_hours_of_both_days(open_page: OpenPage, system: Sy
 
 def test_start_after_midnight_names_its_day(open_page: OpenPage, system: System) -> None:
     event = Event(system, **PollAbroad(LOS_ANGELES).fields)
-    event.respond("Ann", "08:00", "20:00", TUESDAY)
+    event.answer("Ann", "08:00", "20:00", TUESDAY)
     page = open_page(event.organizer_link, timezone_id=LOS_ANGELES)
     expect(page.locator("#best b")).to_have_text("Mon 7 Jan, between 23:00 and Tue 8 Jan, 11:00")
 

@@ -27,12 +27,12 @@ class SharedLaptop:
         lunch = {"title": "Lunch", "timezone": "UTC", "dates": ["2030-01-07"], "start": "09:00", "end": "12:00"}
         poll = session.post(f"{system.users}/events", json=lunch).json()
         self.api, self.link = f"{system.users}/events/{poll['id']}", poll["url"]
-        self.keys = {name: self.respond(name) for name in ("Ben", "Cleo")}
+        self.keys = {name: self.answer(name) for name in ("Ben", "Cleo")}
         self.subscribe(ANN)
         self.submit("/key", key=self.keys["Ben"])
         self.subscribe(BEN)
 
-    def respond(self, name):
+    def answer(self, name):
         return requests.put(f"{self.api}/people/{name}", json={"intervals": []}, timeout=30).json()["key"]
 
     def submit(self, path, **fields):

@@ -63,8 +63,8 @@ def create_event(system: System) -> str:
         "Dana": (dates, "12:00", "14:00"),
     }
     for name, (free_dates, start, end) in availability.items():
-        response = {"intervals": [{"date": day, "start": start, "end": end} for day in free_dates]}
-        assert requests.put(f"{system.users}/events/{event['id']}/people/{name}", json=response, timeout=30).ok
+        answer = {"intervals": [{"date": day, "start": start, "end": end} for day in free_dates]}
+        assert requests.put(f"{system.users}/events/{event['id']}/people/{name}", json=answer, timeout=30).ok
     return str(event["url"])
 
 

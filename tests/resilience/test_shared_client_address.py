@@ -76,7 +76,7 @@ class Pupil:
         for session in (self.page, *self.others):
             session.mount("http://", again)
 
-    def respond(self, event: str) -> None:
+    def answer(self, event: str) -> None:
         """Open the event, submit a response, and correct it."""
         page = self.open(event)
         for hour in ("09", "10"):
@@ -102,13 +102,13 @@ class Pupil:
         return page
 
 
-def test_class_behind_one_address_responds_at_once(system: System, urls: dict[str, str]) -> None:
+def test_class_behind_one_address_answers_at_once(system: System, urls: dict[str, str]) -> None:
     created = requests.post(f"{system.users}/events", json=EVENT, timeout=30).json()
     event = f"{urls[system.users]}/event/{created['id']}"
     pupils = [Pupil(f"Pupil {number}", urls) for number in range(PUPILS)]
 
     with ThreadPoolExecutor(PUPILS) as pool:
-        list(pool.map(lambda pupil: pupil.respond(event), pupils))
+        list(pool.map(lambda pupil: pupil.answer(event), pupils))
 
     statuses = sum((pupil.statuses for pupil in pupils), Counter[int]())
     assert statuses.keys() <= {200, 302}, statuses

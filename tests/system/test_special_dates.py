@@ -101,7 +101,7 @@ def test_every_preference_and_repetition_finds_a_meeting(day: Day) -> None:
 
 
 @pytest.mark.parametrize("repeat", ["", *FREQUENCIES])
-def test_group_responds_to_an_event_and_schedules_it(day: Day, repeat: str) -> None:
+def test_group_answers_to_an_event_and_schedules_it(day: Day, repeat: str) -> None:
     """A series needs an event on weekdays. The other one is on the first two dates that the page offers."""
     organizer, guest = requests.Session(), requests.Session()
     guest.cookies["w2meet_zone"] = "America/New_York"

@@ -286,7 +286,7 @@ def test_back_button_shows_no_key_from_the_browsable_api_after_a_logout(
     assert key not in log_out_and_go_back(page, system)
 
 
-def test_next_login_is_asked_before_their_week_replaces_a_response(
+def test_next_login_is_asked_before_their_week_replaces_a_answer(
     system: System, token: str, issue: IssueToken, open_page: OpenPage
 ) -> None:
     lunch = {"title": "Lunch", "timezone": "UTC", "dates": ["2030-01-07"], "start": "09:00", "end": "17:00"}
@@ -335,7 +335,7 @@ def test_confirmed_week_also_covers_the_days_that_were_not_shown(
     expect(page.get_by_text("This poll has new hours")).to_have_count(0)
 
 
-def test_organizer_whose_session_has_ended_logs_in_to_her_response(
+def test_organizer_whose_session_has_ended_logs_in_to_her_answer(
     system: System, token: str, open_page: OpenPage
 ) -> None:
     lunch = {"title": "Lunch", "timezone": "UTC", "dates": [str(DAY)], "start": "09:00", "end": "17:00"}

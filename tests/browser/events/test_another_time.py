@@ -17,7 +17,7 @@ pytestmark = pytest.mark.extended
 @pytest.fixture
 def poll(system: System) -> Event:
     event = Event(system, dates=None, weekdays=["tuesday"])
-    event.respond("Dora", "09:00", "17:00", "tuesday")
+    event.answer("Dora", "09:00", "17:00", "tuesday")
     return event
 
 
@@ -81,8 +81,8 @@ def test_fortnight_keeps_its_weeks_in_another_time_zone(
     open_page: OpenPage, system: System, timezone: str, weekday: str, day: str
 ) -> None:
     poll = Event(system, dates=None, weekdays=[weekday])
-    poll.respond("Dora", "15:00", "17:00", weekday)
-    poll.respond("Eve", "09:00", "17:00", weekday)
+    poll.answer("Dora", "15:00", "17:00", weekday)
+    poll.answer("Eve", "09:00", "17:00", weekday)
     schedule(poll, start=f"{day}T08:00:00Z", end=f"{day}T09:00:00Z", repeat="fortnightly", until="2030-03-31")
     page = open_form(open_page, poll, timezone)
 
@@ -105,7 +105,7 @@ def running(system: System, today: datetime) -> Event:
     """A fortnightly series whose second meeting is today at 15:00. The poll's hours have already begun."""
     weekday = f"{today:%A}".lower()
     poll = Event(system, timezone=str(today.tzinfo), dates=None, weekdays=[weekday])
-    poll.respond("Dora", "09:00", "17:00", weekday)
+    poll.answer("Dora", "09:00", "17:00", weekday)
     start, end = ((today - timedelta(weeks=2)).replace(hour=hour).isoformat() for hour in (15, 16))
     schedule(poll, start=start, end=end, repeat="fortnightly", until=str(today.date() + timedelta(weeks=8)))
     return poll

@@ -74,7 +74,7 @@ def test_closing_the_tab_saves_the_last_stroke(page: Page, event: Event) -> None
     eventually(lambda: event.hours("Ben") == ["10:00-11:00"], "the response")
 
 
-def test_change_to_a_large_response_fits_the_keepalive_limit(open_page: OpenPage, system: System) -> None:
+def test_change_to_a_large_answer_fits_the_keepalive_limit(open_page: OpenPage, system: System) -> None:
     days = [str(DAY + timedelta(days=number)) for number in range(60)]
     event = Event(system, dates=days, start="00:00", end="24:00")
     page = open_page(event.link, timezone_id=TIMEZONE)
@@ -124,7 +124,7 @@ def test_draft_without_a_name_survives_another_address(open_page: OpenPage, even
 
 
 def test_draft_belongs_to_one_participant(open_page: OpenPage, event: Event) -> None:
-    event.respond("Ann", "12:00", "13:00")
+    event.answer("Ann", "12:00", "13:00")
     page = open_page(event.organizer_link, timezone_id=TIMEZONE)
     page.on("dialog", lambda dialog: dialog.accept())
     page.get_by_text("Add my availability").click()
@@ -183,7 +183,7 @@ def test_changes_from_two_tabs_are_merged(page: Page, event: Event) -> None:
     expect(hour_cell(page, "14:00")).to_have_attribute("aria-selected", "true")
 
 
-def test_tab_keeps_its_participant_when_another_responds_in_the_same_browser(page: Page, event: Event) -> None:
+def test_tab_keeps_its_participant_when_another_answers_in_the_same_browser(page: Page, event: Event) -> None:
     paint(page, "10:00")
     tab = page.context.new_page()
     tab.goto(event.link)
@@ -214,7 +214,7 @@ def test_tab_of_a_removed_participant_is_cleared_and_never_switches_to_another(p
     expect(second.locator("#people")).not_to_contain_text("Ben")
 
     for other in ("Dan", "Eva"):  # each one makes the page refresh
-        event.respond(other, "12:00", "13:00")
+        event.answer(other, "12:00", "13:00")
         page.evaluate(SWITCH_TAB)
         expect(page.locator("#people")).to_contain_text(other)
         expect(hour_cell(page, "10:00")).to_have_attribute("aria-selected", "false")
@@ -264,7 +264,7 @@ def test_saved_message_counts_the_unseen_days(open_page: OpenPage, system: Syste
 
 
 def test_script_load_failure_is_reported_in_place_of_the_results(open_page: OpenPage, event: Event) -> None:
-    event.respond("Ben", "09:00", "10:00")
+    event.answer("Ben", "09:00", "10:00")
     page = open_page("about:blank", timezone_id=TIMEZONE)
     page.route("**/event-heatmap.js", lambda route: route.abort())
     page.goto(event.link)
@@ -274,7 +274,7 @@ def test_script_load_failure_is_reported_in_place_of_the_results(open_page: Open
 
 
 def test_autosave_error_is_shown_next_to_the_save_button(page: Page, event: Event) -> None:
-    event.respond("ben", "09:00", "12:00")
+    event.answer("ben", "09:00", "12:00")
     hour_cell(page, "15:00").click()
     expect(page.locator("[data-taken]")).to_contain_text("ben has answered already")
     expect(state(page)).to_have_text("Not saved yet")
@@ -308,8 +308,8 @@ def test_added_day_appears_on_an_open_page(page: Page, event: Event) -> None:
     expect(hour_cell(page, "10:00")).to_have_attribute("aria-selected", "true")
 
 
-def test_response_entered_by_the_organizer_is_autosaved(open_page: OpenPage, event: Event) -> None:
-    event.respond("Ben", "09:00", "11:00")
+def test_answer_entered_by_the_organizer_is_autosaved(open_page: OpenPage, event: Event) -> None:
+    event.answer("Ben", "09:00", "11:00")
     page = open_page(event.organizer_link, timezone_id=TIMEZONE)
     page.on("dialog", lambda dialog: dialog.accept())
     page.get_by_role("link", name="Answer for someone else").click()
@@ -331,7 +331,7 @@ def test_response_entered_by_the_organizer_is_autosaved(open_page: OpenPage, eve
     assert event.hours("Bea") == ["12:00-13:00"]
 
 
-def test_enter_in_the_name_field_does_not_submit_an_empty_response(open_page: OpenPage, event: Event) -> None:
+def test_enter_in_the_name_field_does_not_submit_an_empty_answer(open_page: OpenPage, event: Event) -> None:
     """On a phone, the Go key should only close the keyboard."""
     page = open_page(event.link, timezone_id=TIMEZONE)
     name = page.get_by_label("Your name", exact=True)
@@ -346,7 +346,7 @@ def test_enter_in_the_name_field_does_not_submit_an_empty_response(open_page: Op
 
 
 def test_name_conflict_on_a_second_device_asks_for_the_personal_link(page: Page, event: Event) -> None:
-    key = event.respond("Ben", "09:00", "10:00")
+    key = event.answer("Ben", "09:00", "10:00")
     name(page).fill("ben")
     hour_cell(page, "15:00").click()
     field = page.locator("#answer").get_by_label("your personal link is at the end of this page")
@@ -362,7 +362,7 @@ def test_name_conflict_on_a_second_device_asks_for_the_personal_link(page: Page,
 
 
 def test_organizer_who_enters_a_namesake_replaces_nobody(open_page: OpenPage, event: Event) -> None:
-    event.respond("Ben", "09:00", "11:00")
+    event.answer("Ben", "09:00", "11:00")
     page = open_page(event.organizer_link, timezone_id=TIMEZONE)
     page.on("dialog", lambda dialog: dialog.accept())
     add_link, other_name = page.get_by_role("link", name="Answer for someone else"), page.locator("#id_name")

@@ -12,7 +12,7 @@ from tests.support.system.servers import System
 from user_service.contrib.calendars.models import DAYS_AHEAD
 
 
-def respond(event: Event, name: str, *intervals: tuple[str, str, str, bool], timezone: str = TIMEZONE) -> None:
+def answer(event: Event, name: str, *intervals: tuple[str, str, str, bool], timezone: str = TIMEZONE) -> None:
     """Save a response. An interval has a weekday, a start, an end, and whether it is only possible if needed."""
     fields = ("day", "start", "end", "if_needed")
     body = {"timezone": timezone, "intervals": [dict(zip(fields, interval, strict=True)) for interval in intervals]}
@@ -24,9 +24,9 @@ def respond(event: Event, name: str, *intervals: tuple[str, str, str, bool], tim
 def test_series_names_who_can_come_only_if_needed(open_page: OpenPage, system: System, repeat: str) -> None:
     """Eve is not named, because she can come for only half an hour."""
     event = Event(system, dates=None, weekdays=["tuesday"])
-    respond(event, "Ann", ("tuesday", "09:00", "17:00", False))
-    respond(event, "Dora", ("tuesday", "10:00", "12:00", True))
-    respond(event, "Eve", ("tuesday", "10:00", "10:30", True))
+    answer(event, "Ann", ("tuesday", "09:00", "17:00", False))
+    answer(event, "Dora", ("tuesday", "10:00", "12:00", True))
+    answer(event, "Eve", ("tuesday", "10:00", "10:30", True))
     page = open_page(event.organizer_link, timezone_id=TIMEZONE)
 
     page.get_by_label("Repeat").select_option(repeat)
@@ -40,10 +40,10 @@ def test_series_names_who_is_needed_only_after_a_dst_change(open_page: OpenPage,
     """Dora is in Lagos, where 10:00 in Berlin is 10:00 in winter and 9:00 in summer. The series has both seasons."""
     days = ["monday", "tuesday", "wednesday"]
     event = Event(system, dates=None, weekdays=days)
-    respond(event, "Ann", *((day, "10:00", "11:00", False) for day in days))
+    answer(event, "Ann", *((day, "10:00", "11:00", False) for day in days))
     at_nine = [(day, "09:00", "10:00", day == "monday") for day in days]
     at_ten = [(day, "10:00", "11:00", day == "tuesday") for day in days]
-    respond(event, "Dora", *at_nine, *at_ten, timezone="Africa/Lagos")
+    answer(event, "Dora", *at_nine, *at_ten, timezone="Africa/Lagos")
     page = open_page(event.organizer_link, timezone_id=TIMEZONE)
 
     page.get_by_label("Until").fill(str(now().date() + timedelta(days=300)))
@@ -58,8 +58,8 @@ def test_series_names_who_is_needed_only_after_a_dst_change(open_page: OpenPage,
 def lesson(system: System) -> Event:
     """A poll in which only Tuesdays at 10:00 suit both. Dora could come an hour earlier or later if needed."""
     event = Event(system, dates=None, weekdays=["tuesday"])
-    respond(event, "Ann", ("tuesday", "10:00", "11:00", False))
-    respond(event, "Dora", *(("tuesday", f"{hour:02}:00", f"{hour + 1}:00", hour != 10) for hour in (9, 10, 11)))
+    answer(event, "Ann", ("tuesday", "10:00", "11:00", False))
+    answer(event, "Dora", *(("tuesday", f"{hour:02}:00", f"{hour + 1}:00", hour != 10) for hour in (9, 10, 11)))
     return event
 
 
@@ -81,7 +81,7 @@ def test_series_years_ahead_has_the_utc_offsets_of_its_dates(
     expect(series).to_contain_text(f"Tuesdays, {time}From Tue 6 ")
     expect(series).not_to_contain_text("if needed")
 
-    respond(lesson, "Eve", ("tuesday", "10:00", "11:00", False))
+    answer(lesson, "Eve", ("tuesday", "10:00", "11:00", False))
     page.evaluate(SWITCH_TAB)
 
     expect(series).to_contain_text("All 3 people")
@@ -94,8 +94,8 @@ def test_series_years_ahead_has_the_utc_offsets_of_its_dates(
 def test_longest_series_is_checked_until_its_last_date(open_page: OpenPage, system: System) -> None:
     """From the end of October, 10:00 in Berlin is 10:00 in Lagos. That is after the 26 weeks of a default query."""
     event = Event(system, dates=None, weekdays=["tuesday"])
-    respond(event, "Ann", ("tuesday", "10:00", "11:00", False))
-    respond(event, "Dora", ("tuesday", "09:00", "10:00", False), timezone="Africa/Lagos")
+    answer(event, "Ann", ("tuesday", "10:00", "11:00", False))
+    answer(event, "Dora", ("tuesday", "09:00", "10:00", False), timezone="Africa/Lagos")
     page = open_page(event.organizer_link, timezone_id=TIMEZONE)
 
     page.get_by_label("Starting on").fill("2030-04-01")
@@ -111,8 +111,8 @@ def test_last_meeting_is_checked_although_it_ends_after_the_last_date(open_page:
     """Dora is in Lagos, where 23:00 in Berlin is 22:00 from 31 March on."""
     event = Event(system, dates=None, weekdays=["tuesday"], start="23:00", end="01:00", duration=120)
     night = [("tuesday", "23:00", "24:00", False), ("wednesday", "00:00", "01:00", False)]
-    respond(event, "Ann", *night)
-    respond(event, "Dora", *night, timezone="Africa/Lagos")
+    answer(event, "Ann", *night)
+    answer(event, "Dora", *night, timezone="Africa/Lagos")
     page = open_page(event.organizer_link, timezone_id=TIMEZONE)
 
     page.get_by_label("Starting on").fill("2030-03-01")
@@ -147,7 +147,7 @@ def test_invalid_last_date_gets_a_message_instead_of_other_dates(
 def test_series_starts_on_a_date_whose_midnight_occurs_twice(open_page: OpenPage, system: System) -> None:
     whole_day = {"start": "00:00", "end": "24:00", "duration": 1440}
     event = Event(system, timezone="America/Havana", dates=None, weekdays=["sunday"], **whole_day)
-    event.respond("Ann", "00:00", "24:00", "sunday")
+    event.answer("Ann", "00:00", "24:00", "sunday")
     page = open_page(event.organizer_link, timezone_id=TIMEZONE)
 
     page.get_by_label("Starting on").fill("2030-11-03")
@@ -173,7 +173,7 @@ def test_list_has_the_dates_that_the_browser_restores_after_back(open_page: Open
 def test_list_explains_how_far_ahead_a_week_answers(open_page: OpenPage, system: System, bob: str) -> None:
     notice = "A stored week doesn’t answer that far ahead"
     event = Event(system, dates=None, weekdays=["monday"])
-    event.respond("Dora", "10:00", "14:00", "monday")
+    event.answer("Dora", "10:00", "14:00", "monday")
     first = now().date() + timedelta(weeks=DAYS_AHEAD // 7 - 18, days=-now().weekday())
     page = open_page(event.organizer_link, timezone_id=TIMEZONE)
     page.get_by_label("Starting on").fill(str(first))

@@ -39,8 +39,8 @@ def heatmap_cells(page):
 
 def test_guest_in_india_sees_the_best_hour_at_half_past(open_page, system):
     event = Event(system, dates=[str(WINTER_DAY)], end="12:00")
-    event.respond("Ann", "10:00", "11:00", WINTER_DAY)
-    event.respond("Ben", "10:00", "12:00", WINTER_DAY)
+    event.answer("Ann", "10:00", "11:00", WINTER_DAY)
+    event.answer("Ben", "10:00", "12:00", WINTER_DAY)
     page = open_page(event.link, timezone_id="Asia/Kolkata")
     open_heatmap(page)
 
@@ -58,8 +58,8 @@ def test_guest_in_india_sees_the_best_hour_at_half_past(open_page, system):
 @pytest.mark.extended
 def test_hour_counts_nobody_who_is_free_for_only_half_of_it(open_page, system):
     event = Event(system, dates=[str(WINTER_DAY)], duration=30)
-    event.respond("Ann", "10:00", "10:30", WINTER_DAY)
-    event.respond("Ben", "10:30", "12:00", WINTER_DAY)
+    event.answer("Ann", "10:00", "10:30", WINTER_DAY)
+    event.answer("Ben", "10:30", "12:00", WINTER_DAY)
     page = open_page(event.link, timezone_id=TIMEZONE)
     expect(hour_cell(page, "11:00", WINTER_DAY)).to_have_attribute("data-others", "1")
     expect(hour_cell(page, "10:00", WINTER_DAY)).to_have_attribute("data-others", "")
@@ -74,8 +74,8 @@ def test_hour_counts_nobody_who_is_free_for_only_half_of_it(open_page, system):
 def test_hour_that_a_clock_change_repeats_counts_those_who_are_free_both_times(open_page, system):
     day = ZONES[TIMEZONE]
     event = Event(system, timezone="UTC", dates=[str(day)], start="00:00", end="03:00")
-    event.respond("Ann", "00:00", "03:00", day)
-    event.respond("Ben", "00:30", "03:00", day)
+    event.answer("Ann", "00:00", "03:00", day)
+    event.answer("Ben", "00:30", "03:00", day)
     page = open_page(event.link, timezone_id=TIMEZONE)
     open_heatmap(page)
 
@@ -88,7 +88,7 @@ def test_hour_that_a_clock_change_repeats_counts_those_who_are_free_both_times(o
 def test_250_participants_are_counted(open_page, system):
     event = Event(system, dates=[str(WINTER_DAY)], start="10:00", end="12:00")
     for number in range(250):
-        event.respond(f"Guest {number}", f"10:{15 * (number % 4):02}", "12:00", WINTER_DAY, key=event.key)
+        event.answer(f"Guest {number}", f"10:{15 * (number % 4):02}", "12:00", WINTER_DAY, key=event.key)
     page = open_page(event.organizer_link, timezone_id=TIMEZONE)
 
     expect(heatmap_cells(page)).to_have_text(["63", "126", "188", "250", "250"])

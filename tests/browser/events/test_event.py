@@ -7,7 +7,7 @@ from playwright.sync_api import expect
 
 from tests.support.browsers.accessibility import assert_accessible, double_text_size
 from tests.support.browsers.browser import PHONE, TIMEZONE, OpenPage, Touchscreen, get_center
-from tests.support.browsers.event_page import DAY, Event, hour_cell, respond, schedule_button
+from tests.support.browsers.event_page import DAY, Event, answer, hour_cell, schedule_button
 from tests.support.system.servers import System
 
 
@@ -16,10 +16,10 @@ def test_two_guests_schedule_a_meeting(open_page: OpenPage, system: System) -> N
     ann.get_by_label(f"{DAY:%A %-d %B}").check()
     ann.get_by_role("button", name="Create the link").click()
     link = ann.get_by_label("Link for everyone").input_value()
-    respond(ann, "Ann", "10:00", "11:00")
+    answer(ann, "Ann", "10:00", "11:00")
 
     ben = open_page(link, timezone_id=TIMEZONE, **PHONE)
-    respond(ben, "Ben", "11:00", "12:00")
+    answer(ben, "Ben", "11:00", "12:00")
     ann.reload()
     expect(ann.locator("#best li").first).to_contain_text("Both people who answered can come")
     schedule_button(ann).click()
@@ -36,7 +36,7 @@ def test_times_are_shown_in_each_participants_time_zone(open_page: OpenPage, sys
 
     for tz_name, page in pages.items():
         expect(page.locator("main")).to_contain_text("Show UTC time")
-        respond(page, tz_name.partition("/")[2], hours[tz_name])
+        answer(page, tz_name.partition("/")[2], hours[tz_name])
         expect(page.locator("main")).to_contain_text("Show UTC time")
 
     kathmandu, bogota = pages.values()
@@ -50,16 +50,16 @@ def test_times_are_shown_in_each_participants_time_zone(open_page: OpenPage, sys
 
 
 @pytest.mark.extended
-def test_page_shows_the_response_deadline(open_page: OpenPage, system: System) -> None:
+def test_page_shows_the_answer_deadline(open_page: OpenPage, system: System) -> None:
     event = Event(system, closes_at=f"{DAY - timedelta(days=1)}T12:00:00Z")
     page = open_page(event.link, timezone_id="Asia/Kolkata")
 
     expect(page.get_by_text(f"Answer until {DAY - timedelta(days=1):%a %-d %b}, 17:30")).to_be_visible()
 
 
-def test_personal_link_opens_the_response_in_another_browser(open_page: OpenPage, system: System) -> None:
+def test_personal_link_opens_the_answer_in_another_browser(open_page: OpenPage, system: System) -> None:
     page = open_page(Event(system).link, timezone_id=TIMEZONE)
-    respond(page, "Ben", "10:00")
+    answer(page, "Ben", "10:00")
     link = page.get_by_label("Your personal link", exact=True).first.input_value()
 
     other = open_page(link, timezone_id=TIMEZONE)
@@ -92,7 +92,7 @@ def test_times_marked_if_needed_rank_last(open_page: OpenPage, system: System) -
     page = open_page(Event(system).link, timezone_id=TIMEZONE)
     hour_cell(page, "11:00").click()
     page.get_by_label("If needed", exact=True).check()
-    respond(page, "Ben", "10:00")
+    answer(page, "Ben", "10:00")
 
     expect(page.locator("#best li").first).to_contain_text("11:00 to 12:00")
     expect(page.locator("#best li").nth(1)).to_contain_text("10:00 to 11:00")
@@ -102,7 +102,7 @@ def test_times_marked_if_needed_rank_last(open_page: OpenPage, system: System) -
 @pytest.mark.parametrize("is_large", [pytest.param(False, id="text"), pytest.param(True, id="text at 200 %")])
 def test_every_state_of_an_event_is_accessible(open_page: OpenPage, system: System, is_large: bool) -> None:
     event = Event(system, dates=[str(DAY + timedelta(days=number)) for number in range(10)])
-    event.respond("Ann", "10:00", "12:00")
+    event.answer("Ann", "10:00", "12:00")
     page = open_page(event.organizer_link, timezone_id=TIMEZONE)
     urls = [f"{system.users}/event/new", f"{event.link}?person=Ann", f"{event.link}/change"]
     if is_large:

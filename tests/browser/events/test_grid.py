@@ -10,7 +10,7 @@ from playwright.sync_api import Page, expect
 
 from tests.support.browsers.accessibility import compute_contrast
 from tests.support.browsers.browser import PHONE, SWITCH_TAB, TIMEZONE, OpenPage, Touchscreen, get_center
-from tests.support.browsers.event_page import DAY, Event, at, hour_cell, open_heatmap, paint, respond
+from tests.support.browsers.event_page import DAY, Event, answer, at, hour_cell, open_heatmap, paint
 from tests.support.system.servers import System
 
 MAX_TAB_PRESSES = 15  # from the top of a new event to its hours
@@ -121,7 +121,7 @@ def test_unseen_days_stay_unanswered(open_page: OpenPage, system: System) -> Non
     page = open_page(event.link, timezone_id=TIMEZONE, viewport={"width": 1280, "height": 900})
     expect(hour_cell(page, "10:00", DAY + timedelta(days=6))).to_be_visible()
 
-    respond(page, "Ben", "10:00")
+    answer(page, "Ben", "10:00")
     expect(page.get_by_text("days or hours that you haven’t answered yet")).to_be_visible()
 
     page.locator("#answer").get_by_role("button", name="Select all").click()
@@ -134,13 +134,13 @@ def test_unseen_days_stay_unanswered(open_page: OpenPage, system: System) -> Non
 
 def test_cells_show_how_many_others_are_available(open_page: OpenPage, system: System) -> None:
     event = Event(system)
-    event.respond("Ann", "10:00", "12:00")
+    event.answer("Ann", "10:00", "12:00")
     page = open_page(event.link, timezone_id=TIMEZONE)
     expect(hour_cell(page, "11:00")).to_have_attribute("data-others", "1")
     page.get_by_label("Your name", exact=True).fill("Ben")
     paint(page, "11:00", "12:00")
 
-    event.respond("Cleo", "11:00", "13:00")
+    event.answer("Cleo", "11:00", "13:00")
     page.evaluate(SWITCH_TAB)
 
     expect(hour_cell(page, "11:00")).to_have_attribute("data-others", "2")
@@ -152,7 +152,7 @@ def test_cells_show_how_many_others_are_available(open_page: OpenPage, system: S
 
 def test_heatmap_is_one_tab_stop_with_arrow_key_navigation(open_page: OpenPage, system: System) -> None:
     event = Event(system)
-    event.respond("Ann", "10:00", "12:00")
+    event.answer("Ann", "10:00", "12:00")
     page = open_page(event.link, timezone_id=TIMEZONE)
     open_heatmap(page)
     hours = page.locator("#heatmap td button")
@@ -172,7 +172,7 @@ def test_heatmap_is_one_tab_stop_with_arrow_key_navigation(open_page: OpenPage, 
 def test_marked_hours_have_high_contrast(open_page: OpenPage, system: System, ann: str, scheme: str) -> None:
     event = Event(system, dates=None, weekdays=["monday"])
     with_week = requests.put(f"{event.api}/people/Ann", json={"email": ann.rpartition("/")[2]}, timeout=30).json()
-    by_hand = event.respond("Ben", "09:00", "12:00", "monday")
+    by_hand = event.answer("Ben", "09:00", "12:00", "monday")
     for key in (with_week["key"], by_hand):
         page = open_page(f"{event.link}#{key}", timezone_id=TIMEZONE, color_scheme=scheme)
         expect(marked(page)).to_have_count(3)
@@ -202,7 +202,7 @@ def test_checkboxes_align_with_their_hour_without_javascript(open_page: OpenPage
 
 def test_save_bar_covers_nothing_before_the_grid_is_visible(open_page: OpenPage, system: System) -> None:
     event = Event(system, start="00:00", end="24:00")
-    key = event.respond("Ben", "10:00", "12:00")
+    key = event.answer("Ben", "10:00", "12:00")
     page = open_page(f"{event.link}#{key}", timezone_id=TIMEZONE, **PHONE)
     bar = page.get_by_role("button", name="Save", exact=True)
     title = page.get_by_role("heading", name="When can you come?")
@@ -214,10 +214,10 @@ def test_save_bar_covers_nothing_before_the_grid_is_visible(open_page: OpenPage,
     expect(bar).to_be_in_viewport()
 
 
-def test_editing_a_response_leaves_unseen_days_unchanged(open_page: OpenPage, system: System) -> None:
+def test_editing_a_answer_leaves_unseen_days_unchanged(open_page: OpenPage, system: System) -> None:
     days = [DAY + timedelta(days=number) for number in range(21)]
     event = Event(system, dates=[str(day) for day in days])
-    key = event.respond("Ben", "10:00", "12:00", days[-1])
+    key = event.answer("Ben", "10:00", "12:00", days[-1])
     page = open_page(f"{event.link}#{key}", timezone_id=TIMEZONE, **PHONE)
 
     paint(page, "10:00")
@@ -237,7 +237,7 @@ def test_editing_a_response_leaves_unseen_days_unchanged(open_page: OpenPage, sy
 def test_grid_starts_at_the_start_time_of_the_event(open_page: OpenPage, system: System, case: Any) -> None:
     tz_name, locale, start, end, rows = case
     event = Event(system, start=start, end=end)
-    event.respond("Ann", start, end)
+    event.answer("Ann", start, end)
     page = open_page(event.link, timezone_id=tz_name, locale=locale)
     first = int(at(DAY, start).astimezone(ZoneInfo(tz_name)).hour)
     names = [text.format(first + number - (number > 1)) for number, text in enumerate(rows)]

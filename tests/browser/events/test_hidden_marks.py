@@ -18,7 +18,7 @@ DATES = [str(DAY), str(NEXT_DAY)]
 @pytest.mark.parametrize("change", [{"dates": DATES[1:]}, {"start": "10:30"}], ids=["day", "hours"])
 def test_marks_return_with_the_hours_that_the_organizer_had_removed(open_page, system, change, timezone):
     poll = Event(system, dates=DATES)
-    key = poll.respond("Dora", "09:00", "12:00")
+    key = poll.answer("Dora", "09:00", "12:00")
     poll.call("PATCH", **change)
     page = open_page(f"{poll.link}#{key}", timezone_id=timezone)
 

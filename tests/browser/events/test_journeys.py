@@ -58,7 +58,7 @@ class Person:
         self.press("Save")
         expect(self.page.get_by_text("Saved.", exact=True)).to_be_visible()
 
-    def respond(self, name: str, first: str, last: str, day: date = DAY) -> None:
+    def answer(self, name: str, first: str, last: str, day: date = DAY) -> None:
         """Enter a name and paint some hours, which are autosaved."""
         self.write("Your name", name)
         self.drag(hour_cell(self.page, first), hour_cell(self.page, last, day))
@@ -106,11 +106,11 @@ def test_six_participants_schedule_a_dinner_and_add_it_to_their_calendars(
     ann.press("Create the link")
     link = ann.page.get_by_label("Link for everyone").input_value()
     ann.press("Copy link")
-    ann.respond("Ann", "18:00", "22:00", DAY + timedelta(days=1))
+    ann.answer("Ann", "18:00", "22:00", DAY + timedelta(days=1))
 
     ben, cleo = (Person(open_page(link, timezone_id=TIMEZONE, **device)) for _ in range(2))
-    ben.respond("Ben", "19:00", "22:00")
-    cleo.respond("Cleo", "19:00", "22:00")
+    ben.answer("Ben", "19:00", "22:00")
+    cleo.answer("Cleo", "19:00", "22:00")
     cleo.tap(hour_cell(cleo.page, "19:00"))
     cleo.expect_stored()
     eva = Person(open_page(f"{system.users}/week?email={eva_email}", timezone_id=TIMEZONE, **device))
@@ -192,7 +192,7 @@ def test_event_of_ten_days_shows_one_week_at_a_time(
 ) -> None:
     days = [DAY + timedelta(days=number) for number in range(10)]
     event = Event(system, dates=[str(day) for day in days], start="10:00", end="14:00")
-    event.respond("Ann", "10:00", "14:00", days[9])
+    event.answer("Ann", "10:00", "14:00", days[9])
     ben = Person(open_page(event.link, timezone_id=TIMEZONE, **device))
     expect(hour_cell(ben.page, "10:00", days[0])).to_be_visible()
     expect(hour_cell(ben.page, "10:00", days[9])).to_be_hidden()

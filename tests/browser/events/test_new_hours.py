@@ -98,7 +98,7 @@ def list_dates(*offsets):
     return [str(DAY + timedelta(days=offset)) for offset in offsets]
 
 
-def answer(tab, *times):
+def mark_and_save(tab, *times):
     """Save a response. The next page starts with the results."""
     tab.fill(NAME, "Dora")
     for time in times:
@@ -113,7 +113,7 @@ def answer(tab, *times):
 @pytest.mark.parametrize("is_flash_shown", [True, False], ids=["after Save", "on a later visit"])
 def test_grid_that_she_is_marking_stays_in_place_and_takes_no_tap(tab, poll, is_flash_shown):
     tab.resize(500, 664)
-    answer(tab, "9 AM")
+    mark_and_save(tab, "9 AM")
     if not is_flash_shown:
         tab.open(poll.link)
         tab.wait_for(HEATMAP)
@@ -142,11 +142,11 @@ def test_grid_that_she_is_marking_stays_in_place_and_takes_no_tap(tab, poll, is_
     ids=["above the grid", "below the grid", "beside the grid"],
 )
 def test_reader_of_the_heat_map_is_not_scrolled_away(tab, poll, has_answered, width):
-    poll.respond("Ben", "10:00", "11:00")
+    poll.answer("Ben", "10:00", "11:00")
     tab.resize(width, 664)
     tab.open(poll.link)
     if has_answered:
-        answer(tab, "9 AM")
+        mark_and_save(tab, "9 AM")
         tab.open(poll.link)
         tab.wait_for(HEATMAP)
     else:
@@ -175,7 +175,7 @@ def mail_system(tmp_path):
 def test_half_typed_email_week_of_the_heat_map_and_time_steps_stay(mail_system, tab):
     poll = Event(mail_system, dates=list_dates(0, 1, 2, 3, 7, 8, 9, 10))
     tab.open(poll.link)
-    answer(tab, "9 AM")
+    mark_and_save(tab, "9 AM")
     tab.click("//*[@id='heatmap']//button[@aria-label='Later days']")
     week = call(tab, "//*[@id='heatmap']//*[@class='weeks']/b", "textContent")
     tab.select("//*[@name='painter-step']", "30")
@@ -193,7 +193,7 @@ def test_half_typed_email_week_of_the_heat_map_and_time_steps_stay(mail_system, 
 
 def test_repeat_and_until_of_the_organizer_stay(system, tab):
     poll = Event(system, dates=None, weekdays=["monday"])
-    poll.respond("Ben", "10:00", "11:00", "monday")
+    poll.answer("Ben", "10:00", "11:00", "monday")
     tab.open(poll.link)
     tab.evaluate(f"location.hash = '{poll.key}'")
     tab.select(field("Repeat"), "fortnightly")
@@ -235,7 +235,7 @@ def test_keyboard_reaches_the_button_from_a_covered_grid(tab, poll):
 def test_button_is_in_view_whenever_a_cell_is(open_page, system, locale, duration):
     poll = Event(system, start="00:00", end="24:00", duration=duration)
     for name in ("Ann", "Ben", "Cleo"):
-        poll.respond(name, "00:00", "24:00")
+        poll.answer(name, "00:00", "24:00")
     page = open_page(poll.link, timezone_id=TIMEZONE, locale=locale, **SMALL_PHONE)
     page.locator("#answer td[tabindex]").first.click()  # in German, the bar then needs two lines
     page.evaluate("document.body.style.paddingBlock = '100vh'")  # so that the grid can leave the screen at both ends
@@ -320,7 +320,7 @@ def test_autosave_and_the_rest_of_the_page_work_beside_the_cover(tab, poll):
 
     tab.wait_for(SAVED)
     assert poll.hours("Dora") == ["09:00-10:00"]
-    poll.respond("Ben", "09:00", "11:00")
+    poll.answer("Ben", "09:00", "11:00")
     tick(tab)
     tab.wait_for(text("Both people who answered can come"))
     tab.wait_for(SHOW_HOURS)
@@ -361,7 +361,7 @@ def test_second_tap_of_a_double_tap_does_not_reach_the_new_grid(open_page, syste
 def test_new_grid_is_not_covered_by_later_news(tab, poll):
     poll.call("PATCH", timezone="America/New_York")
     show_new_grid(tab)
-    poll.respond("Ben", "10:00", "11:00")
+    poll.answer("Ben", "10:00", "11:00")
 
     tick(tab)
 
@@ -440,7 +440,7 @@ def test_marked_days_stay_if_she_reloads_instead_after_a_new_time_zone(system, t
 
 
 def test_page_of_a_rejected_form_gets_the_new_grid_without_sending_it_again(tab, poll):
-    poll.respond("Dora", "10:00", "11:00")
+    poll.answer("Dora", "10:00", "11:00")
     tab.click(hour("11 AM"))
     tab.fill(NAME, "Dora")
     tab.click(button("Save"))

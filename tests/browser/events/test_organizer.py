@@ -13,11 +13,11 @@ from tests.support.browsers.browser import PHONE, SWITCH_TAB, TIMEZONE, OpenPage
 from tests.support.browsers.event_page import (
     DAY,
     Event,
+    answer,
     choose_start,
     install_fake_clock,
     now,
     open_heatmap,
-    respond,
     schedule_button,
     stop_updates,
 )
@@ -33,12 +33,12 @@ def event(system: System) -> Event:
     return Event(system)
 
 
-def test_new_responses_appear_without_a_reload(open_page: OpenPage, event: Event) -> None:
+def test_new_answers_appear_without_a_reload(open_page: OpenPage, event: Event) -> None:
     page = open_page(event.organizer_link, timezone_id=TIMEZONE)
-    respond(page, "Ann", "10:00", "11:00")
+    answer(page, "Ann", "10:00", "11:00")
     expect(page.locator("#best li").first).to_contain_text("between 10:00 and 12:00")
 
-    event.respond("Ben", "11:00", "13:00")
+    event.answer("Ben", "11:00", "13:00")
     page.evaluate(SWITCH_TAB)  # as when returning to the tab
 
     expect(page.get_by_role("heading", name="2 people have answered")).to_be_visible()
@@ -47,10 +47,10 @@ def test_new_responses_appear_without_a_reload(open_page: OpenPage, event: Event
     expect(page.locator(".agreed")).to_contain_text("11:00 to 12:00")
 
 
-def test_new_responses_preserve_the_visible_week_of_the_heatmap(open_page: OpenPage, system: System) -> None:
+def test_new_answers_preserve_the_visible_week_of_the_heatmap(open_page: OpenPage, system: System) -> None:
     days = [DAY + timedelta(days=number) for number in range(21)]
     event = Event(system, dates=[str(day) for day in days])
-    event.respond("Ann", "10:00", "12:00", days[-1])
+    event.answer("Ann", "10:00", "12:00", days[-1])
     page = open_page(event.link, timezone_id=TIMEZONE)
     open_heatmap(page)
     later = page.locator("#heatmap").get_by_role("button", name="Later days")
@@ -59,36 +59,36 @@ def test_new_responses_preserve_the_visible_week_of_the_heatmap(open_page: OpenP
         later.click()
     page.get_by_role("heading", level=1).click()  # a section is not updated while it is in use
 
-    event.respond("Ben", "10:00", "12:00", days[-1])
+    event.answer("Ben", "10:00", "12:00", days[-1])
     page.evaluate(SWITCH_TAB)
 
     both = page.locator("#heatmap").get_by_role("button", name=re.compile("2 of 2 who have answered can come"))
     expect(both.first).to_be_visible()
 
 
-def test_new_responses_preserve_a_typed_time(open_page: OpenPage, system: System) -> None:
+def test_new_answers_preserve_a_typed_time(open_page: OpenPage, system: System) -> None:
     event = Event(system, min_attendees=5)
-    event.respond("Ben", "10:00", "12:00")
+    event.answer("Ben", "10:00", "12:00")
     page = open_page(event.organizer_link, timezone_id=TIMEZONE)
     page.get_by_text("Schedule another time").click()
     start = page.locator("#id_begin")
     start.fill(f"{DAY}T18:00")
     page.get_by_role("heading", level=1).click()
 
-    event.respond("Cleo", "10:00", "12:00")
+    event.answer("Cleo", "10:00", "12:00")
     page.evaluate(SWITCH_TAB)
 
     expect(page.get_by_text("2 have answered so far")).to_be_visible()
     expect(start).to_have_value(f"{DAY}T18:00")
 
 
-def test_new_responses_preserve_the_selected_start(open_page: OpenPage, event: Event) -> None:
-    event.respond("Ben", "09:00", "17:00")
+def test_new_answers_preserve_the_selected_start(open_page: OpenPage, event: Event) -> None:
+    event.answer("Ben", "09:00", "17:00")
     page = open_page(event.organizer_link, timezone_id=TIMEZONE)
     install_fake_clock(page)
     choose_start(page, "11:15")
 
-    event.respond("Cleo", "10:00", "13:00")
+    event.answer("Cleo", "10:00", "13:00")
     page.clock.fast_forward(90_000)
     expect(page.locator("#best li").first).to_contain_text("Both people who answered can come")
     expect(page.locator("#best option:checked")).to_have_text("11:15 to 12:15")
@@ -97,23 +97,23 @@ def test_new_responses_preserve_the_selected_start(open_page: OpenPage, event: E
     expect(page.locator(".agreed .time")).to_contain_text("11:15 to 12:15")
 
 
-def test_new_responses_keep_every_selection_and_what_is_open(open_page: OpenPage, system: System) -> None:
+def test_new_answers_keep_every_selection_and_what_is_open(open_page: OpenPage, system: System) -> None:
     event = Event(system, dates=[str(DAY), str(DAY + timedelta(days=1))])
-    event.respond("Ben", "10:00", "13:00")
-    event.respond("Cleo", "10:00", "13:00", DAY + timedelta(days=1))
+    event.answer("Ben", "10:00", "13:00")
+    event.answer("Cleo", "10:00", "13:00", DAY + timedelta(days=1))
     page = open_page(event.organizer_link, timezone_id=TIMEZONE)
     install_fake_clock(page)
     page.locator("#best select").first.select_option(label="11:15 to 12:15")
     page.locator("#best select").last.select_option(label="10:30 to 11:30")
     page.locator("#personal summary").click()
 
-    event.respond("Dan", "10:00", "13:00")
+    event.answer("Dan", "10:00", "13:00")
     page.clock.fast_forward(90_000)
     expect(page.locator("#best li").first).to_contain_text("2 can come")
     expect(page.locator("#personal")).to_have_attribute("open", "")
 
     page.get_by_role("heading", level=1).click()  # the visitor is active, but not in the suggestions
-    event.respond("Eve", "10:00", "13:00", DAY + timedelta(days=1))
+    event.answer("Eve", "10:00", "13:00", DAY + timedelta(days=1))
     page.evaluate(SWITCH_TAB)
     expect(page.locator("#best li").nth(1)).to_contain_text("2 can come")
     expect(page.locator("#best option:checked")).to_have_text(["11:15 to 12:15", "10:30 to 11:30"])
@@ -121,8 +121,8 @@ def test_new_responses_keep_every_selection_and_what_is_open(open_page: OpenPage
 
 def test_each_suggestion_schedules_its_own_start(open_page: OpenPage, system: System) -> None:
     event = Event(system, dates=[str(DAY), str(DAY + timedelta(days=1))], start="18:00", end="23:00", duration=120)
-    event.respond("Ben", "18:00", "23:00")
-    event.respond("Cleo", "18:00", "23:00", DAY + timedelta(days=1))
+    event.answer("Ben", "18:00", "23:00")
+    event.answer("Cleo", "18:00", "23:00", DAY + timedelta(days=1))
     page = open_page(event.organizer_link, timezone_id=TIMEZONE, **PHONE | {"viewport": {"width": 390, "height": 664}})
     first, second = (page.locator("#best li").nth(number) for number in range(2))
     expect(first.get_by_role("button", name=f"Schedule: {DAY:%a %-d %b}")).to_be_in_viewport()
@@ -137,10 +137,10 @@ def test_each_suggestion_schedules_its_own_start(open_page: OpenPage, system: Sy
     )
 
 
-def test_organizer_expands_the_grid_to_respond_after_others(open_page: OpenPage, system: System) -> None:
+def test_organizer_expands_the_grid_to_answer_after_others(open_page: OpenPage, system: System) -> None:
     days = [DAY + timedelta(days=number) for number in range(7)]
     event = Event(system, dates=list(map(str, days)))
-    event.respond("Ben", "10:00", "12:00")
+    event.answer("Ben", "10:00", "12:00")
     guest, organizer = (open_page(link, timezone_id=TIMEZONE) for link in (event.link, event.organizer_link))
     expect(organizer.get_by_label("Your name", exact=True)).to_be_hidden()
 
@@ -148,7 +148,7 @@ def test_organizer_expands_the_grid_to_respond_after_others(open_page: OpenPage,
 
     columns = "#answer thead th:visible"
     expect(organizer.locator(columns)).to_have_count(guest.locator(columns).count())
-    respond(organizer, "Ann", "10:00")
+    answer(organizer, "Ann", "10:00")
     expect(organizer.locator("#best li").first).to_contain_text("Both people who answered can come")
 
 
@@ -162,20 +162,20 @@ def get_primary_buttons(page: Page) -> list[str]:
 
 def test_only_the_next_step_is_a_primary_button(open_page: OpenPage, event: Event) -> None:
     page = open_page(event.organizer_link, timezone_id=TIMEZONE)
-    respond(page, "Ann", "10:00")
+    answer(page, "Ann", "10:00")
     page.reload()
     eventually(lambda: get_primary_buttons(page) == ["Copy link"], "one blue button")
 
-    event.respond("Ben", "09:00", "17:00")
+    event.answer("Ben", "09:00", "17:00")
     page.reload()
     eventually(lambda: get_primary_buttons(page) == ["Schedule"], "one blue button")
     schedule_button(page).click()
     eventually(lambda: get_primary_buttons(page) == ["Tell everyone"], "one blue button")
 
 
-def test_new_responses_preserve_unsaved_required_checkboxes(open_page: OpenPage, event: Event) -> None:
+def test_new_answers_preserve_unsaved_required_checkboxes(open_page: OpenPage, event: Event) -> None:
     for name in ("Ben", "Cleo", "Dan"):
-        event.respond(name, "10:00", "12:00")
+        event.answer(name, "10:00", "12:00")
     page = open_page(event.organizer_link, timezone_id=TIMEZONE)
     install_fake_clock(page)
     page.get_by_text("Choose who must come", exact=True).click()
@@ -183,7 +183,7 @@ def test_new_responses_preserve_unsaved_required_checkboxes(open_page: OpenPage,
         page.get_by_label(name, exact=True).check()
 
     for name in ("Anna", "Eve"):
-        event.respond(name, "10:00", "12:00")
+        event.answer(name, "10:00", "12:00")
     removed = requests.delete(f"{event.api}/people/Dan", headers={"Authorization": f"Bearer {event.key}"}, timeout=30)
     assert removed.status_code == 204
     page.clock.fast_forward(90_000)
@@ -196,14 +196,14 @@ def test_new_responses_preserve_unsaved_required_checkboxes(open_page: OpenPage,
 
 def test_section_in_use_delays_only_its_own_update_for_a_minute(open_page: OpenPage, event: Event) -> None:
     for name in ("Ann", "Ben"):
-        event.respond(name, "10:00", "12:00")
+        event.answer(name, "10:00", "12:00")
     page = open_page(event.organizer_link, timezone_id=TIMEZONE)
     install_fake_clock(page)
     expect(page.locator("#best li").first).to_be_visible()
     page.get_by_text("Choose who must come", exact=True).click()
     page.get_by_label("Ann", exact=True).check()
 
-    event.respond("Cleo", "11:00", "13:00")
+    event.answer("Cleo", "11:00", "13:00")
     page.evaluate(SWITCH_TAB)
 
     expect(page.locator("#best li").first).to_contain_text("All 3 people who answered can come")
@@ -213,16 +213,16 @@ def test_section_in_use_delays_only_its_own_update_for_a_minute(open_page: OpenP
 
 
 @pytest.mark.parametrize("is_weekly", [False, True])
-def test_scheduling_needs_confirmation_if_a_response_was_not_shown(
+def test_scheduling_needs_confirmation_if_a_answer_was_not_shown(
     open_page: OpenPage, system: System, is_weekly: bool
 ) -> None:
     event = Event(system, **({"dates": None, "weekdays": ["monday"]} if is_weekly else {}))
     day = "monday" if is_weekly else DAY
-    event.respond("Ben", "10:00", "12:00", day)
+    event.answer("Ben", "10:00", "12:00", day)
     page = open_page(event.organizer_link, timezone_id=TIMEZONE)
     expect(page.locator("#best li").first).to_be_visible()
     stop_updates(page, event)
-    event.respond("Cleo", "14:00", "15:00", day)
+    event.answer("Cleo", "14:00", "15:00", day)
 
     schedule_button(page).click()
 
@@ -232,7 +232,7 @@ def test_scheduling_needs_confirmation_if_a_response_was_not_shown(
 
 
 def test_stale_tab_needs_confirmation_to_reschedule(open_page: OpenPage, event: Event) -> None:
-    event.respond("Ben", "09:00", "17:00")
+    event.answer("Ben", "09:00", "17:00")
     page = open_page(event.organizer_link, timezone_id=TIMEZONE)
     expect(page.locator("#best li").first).to_be_visible()
     stop_updates(page, event)
@@ -249,7 +249,7 @@ def test_stale_tab_needs_confirmation_to_reschedule(open_page: OpenPage, event: 
 def test_scheduled_time_stays_until_another_is_confirmed(
     open_page: OpenPage, event: Event, device: dict[str, Any]
 ) -> None:
-    event.respond("Ben", "09:00", "17:00")
+    event.answer("Ben", "09:00", "17:00")
     event.schedule("11:00", "12:00")
     slot = requests.get(event.api, timeout=30).json()["slot"]
     page = open_page(event.organizer_link, timezone_id=TIMEZONE, **device)
@@ -273,11 +273,11 @@ def test_scheduled_time_stays_until_another_is_confirmed(
 
 
 def test_organizer_is_warned_about_new_conflicts(open_page: OpenPage, event: Event) -> None:
-    key = event.respond("Ben", "09:00", "12:00")
+    key = event.answer("Ben", "09:00", "12:00")
     page = open_page(event.organizer_link, timezone_id=TIMEZONE)
     expect(page.locator("#best li").first).to_be_visible()
     stop_updates(page, event)
-    event.respond("Ben", "15:00", "16:00", key=key)
+    event.answer("Ben", "15:00", "16:00", key=key)
 
     schedule_button(page).click()
 
@@ -299,8 +299,8 @@ def monday() -> date:
 def practice(system: System, bob: str, monday: date) -> Event:
     """A practice on weekdays. Ann and Bob can come on Mondays from 10 to 12, but Bob is away on the next one."""
     event = Event(system, dates=None, weekdays=["monday", "tuesday"])
-    event.respond("Ann", "09:00", "12:00", "monday")
-    event.respond("Cleo", "09:00", "12:00", "tuesday")
+    event.answer("Ann", "09:00", "12:00", "monday")
+    event.answer("Cleo", "09:00", "12:00", "tuesday")
     day_off = requests.put(f"{system.users}/users/{bob}/overrides/{monday}", json={"intervals": []}, timeout=30)
     joined = requests.put(f"{event.api}/people/Bob", json={"email": bob}, timeout=30)
     assert (day_off.status_code, joined.status_code) == (201, 201)
@@ -368,7 +368,7 @@ def test_weekday_event_can_be_scheduled_as_a_single_meeting(open_page: OpenPage,
     expect(page.locator("#repeated")).to_have_text("Only once")
     expect(page.locator("#best li").first).not_to_contain_text("Mondays")
 
-    practice.respond("Dan", "10:30", "12:00", "monday")
+    practice.answer("Dan", "10:30", "12:00", "monday")
     page.evaluate(SWITCH_TAB)
 
     expect(page.locator("#best li").first).to_contain_text("between 10:30 and 12:00")
@@ -416,7 +416,7 @@ def test_whole_days_are_labeled_by_date(open_page: OpenPage, system: System) -> 
 
     expect(page.locator(".agreed .time")).to_have_text(f"Scheduled: {days[1]:%a %-d %b}")
     weekly = Event(system, dates=None, weekdays=["saturday"], start="00:00", end="24:00", duration=1440)
-    weekly.respond("Ann", "00:00", "24:00", "saturday")
+    weekly.answer("Ann", "00:00", "24:00", "saturday")
     page.goto(weekly.link)
     expect(page.locator("#best b")).to_have_text(["Saturday"])
     expect(page.locator("#best li")).to_contain_text(re.compile("From Sat [0-9]+ [A-Z][a-z]+Ann can come"))
@@ -424,8 +424,8 @@ def test_whole_days_are_labeled_by_date(open_page: OpenPage, system: System) -> 
 
 def test_unmet_quorum_is_reported(open_page: OpenPage, system: System) -> None:
     event = Event(system, min_attendees=5)
-    event.respond("Ann", "09:00", "12:00")
-    event.respond("Ben", "09:00", "12:00")
+    event.answer("Ann", "09:00", "12:00")
+    event.answer("Ben", "09:00", "12:00")
 
     page = open_page(event.link, timezone_id=TIMEZONE)
 
@@ -435,7 +435,7 @@ def test_unmet_quorum_is_reported(open_page: OpenPage, system: System) -> None:
 
 def test_long_list_of_missing_participants_is_truncated(open_page: OpenPage, event: Event) -> None:
     for number in range(14):
-        event.respond(f"P{number:02}", *(("10:00", "12:00") if number < 2 else ("15:00", "15:30")))
+        event.answer(f"P{number:02}", *(("10:00", "12:00") if number < 2 else ("15:00", "15:30")))
 
     page = open_page(event.link, timezone_id=TIMEZONE)
 
@@ -443,22 +443,22 @@ def test_long_list_of_missing_participants_is_truncated(open_page: OpenPage, eve
     expect(page.locator("#best li").first).to_contain_text("P11 and 2 more")
 
 
-def test_everyone_can_come_is_shown_once_all_required_participants_responded(
+def test_everyone_can_come_is_shown_once_all_required_participants_answered(
     open_page: OpenPage, system: System
 ) -> None:
     event = Event(system, min_attendees=2)
-    event.respond("Ann", "09:00", "12:00")
+    event.answer("Ann", "09:00", "12:00")
     page = open_page(event.link, timezone_id=TIMEZONE)
     expect(page.locator("#best li").first).to_contain_text("Ann can come. No one else has answered yet")
 
-    event.respond("Ben", "09:00", "12:00")
+    event.answer("Ben", "09:00", "12:00")
     page.reload()
 
     expect(page.locator("#best li").first).to_contain_text("Everyone can come")
 
 
 def test_organizer_edits_and_deletes_the_event(open_page: OpenPage, event: Event) -> None:
-    event.respond("Ben", "09:00", "12:00")
+    event.answer("Ben", "09:00", "12:00")
     page = open_page(event.organizer_link, timezone_id=TIMEZONE)
     page.get_by_role("link", name="Edit poll").click()
     page.get_by_label("Title").fill("Long lunch")
@@ -478,7 +478,7 @@ def test_organizer_edits_and_deletes_the_event(open_page: OpenPage, event: Event
 
 
 def test_csv_delimiter_follows_the_language(open_page: OpenPage, event: Event) -> None:
-    event.respond("Ben", "09:00", "10:00")
+    event.answer("Ben", "09:00", "10:00")
     page = open_page(event.link, timezone_id=TIMEZONE, locale="de-DE")
     open_heatmap(page)
     page.get_by_text("Tabelle aller Antworten").click()
@@ -490,8 +490,8 @@ def test_csv_delimiter_follows_the_language(open_page: OpenPage, event: Event) -
 
 
 def test_csv_escapes_names_that_look_like_formulas(open_page: OpenPage, event: Event) -> None:
-    event.respond('=HYPERLINK("http:evil.example")', "09:00", "10:00")
-    event.respond("Ben, the first;=1+1;", "10:30", "11:00")
+    event.answer('=HYPERLINK("http:evil.example")', "09:00", "10:00")
+    event.answer("Ben, the first;=1+1;", "10:30", "11:00")
     unsure = {"date": str(DAY), "start": "09:00", "end": "10:00", "if_needed": True}
     assert requests.put(f"{event.api}/people/Cleo", json={"intervals": [unsure]}, timeout=30).ok
     page = open_page(event.link, timezone_id=TIMEZONE)
@@ -517,14 +517,14 @@ def test_csv_escapes_names_that_look_like_formulas(open_page: OpenPage, event: E
     expect(page.get_by_text("Send this link to anyone who hasn’t answered:")).to_be_hidden()
 
 
-def test_participant_table_stays_open_when_responses_arrive(open_page: OpenPage, event: Event) -> None:
-    event.respond("Ben", "09:00", "10:00")
+def test_participant_table_stays_open_when_answers_arrive(open_page: OpenPage, event: Event) -> None:
+    event.answer("Ben", "09:00", "10:00")
     page = open_page(event.organizer_link, timezone_id=TIMEZONE)
     page.get_by_text("Table of all answers").click()
     expect(page.locator(".who tbody th")).to_have_text(["Ben"])
     page.get_by_role("heading", level=1).click()
 
-    event.respond("constructor", "11:00", "12:00")  # a property of every JavaScript object
+    event.answer("constructor", "11:00", "12:00")  # a property of every JavaScript object
     page.evaluate(SWITCH_TAB)
 
     expect(page.locator(".who tbody th")).to_have_text(["Ben", "constructor"])
@@ -536,7 +536,7 @@ def test_next_event_is_prefilled_from_the_previous_one(
     system: System, open_page: OpenPage, device: dict[str, Any]
 ) -> None:
     event = Event(system, title="Choir & tea", place="Hall <2>", start="18:00", end="22:00", duration=90)
-    event.respond("Ben", "18:00", "22:00")
+    event.answer("Ben", "18:00", "22:00")
     page = open_page(event.organizer_link, timezone_id="Asia/Tokyo", **device)
     expect(page.get_by_role("link", name="Ask the same people again")).to_have_count(0)
     event.schedule("18:00", "19:30")
@@ -569,7 +569,7 @@ def test_next_event_is_prefilled_from_the_previous_one(
 
 def test_participants_are_sorted_by_name(open_page: OpenPage, event: Event) -> None:
     for name in ("Zoe", "Élodie", "ben", "Frank", "Anna"):
-        event.respond(name, "10:00", "11:00")
+        event.answer(name, "10:00", "11:00")
     ordered = ["Anna", "ben", "Élodie", "Frank", "Zoe"]
 
     page = open_page(event.organizer_link, timezone_id=TIMEZONE)
@@ -583,8 +583,8 @@ def test_participants_are_sorted_by_name(open_page: OpenPage, event: Event) -> N
 
 def test_low_attendance_times_are_shown_only_if_there_is_no_better_one(open_page: OpenPage, event: Event) -> None:
     for name in ("Ann", "Ben", "Cleo", "Dan", "Eve"):
-        event.respond(name, "10:00", "12:00")
-    event.respond("Fay", "14:00", "16:00")
+        event.answer(name, "10:00", "12:00")
+    event.answer("Fay", "14:00", "16:00")
 
     page = open_page(event.link, timezone_id=TIMEZONE)
 

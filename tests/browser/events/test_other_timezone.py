@@ -13,7 +13,7 @@ pytestmark = pytest.mark.extended
 @pytest.fixture
 def poll(system: System) -> Event:
     event = Event(system, timezone="Asia/Tehran", dates=None, weekdays=["monday"], start="09:30", end="12:30")
-    event.respond("Dora", "09:30", "10:30", "monday")
+    event.answer("Dora", "09:30", "10:30", "monday")
     return event
 
 
@@ -41,7 +41,7 @@ def test_series_starts_and_ends_on_the_dates_of_the_page(page: Page) -> None:
 
 def test_tab_keeps_its_time_zone_when_another_tab_switches(page: Page, poll: Event) -> None:
     page.context.new_page().goto(f"{poll.link}?clock=event")
-    poll.respond("Ben", "09:30", "10:30", "monday")
+    poll.answer("Ben", "09:30", "10:30", "monday")
 
     page.evaluate(SWITCH_TAB)
 
@@ -95,7 +95,7 @@ def test_added_participant_reaches_the_other_time_zone_after_the_place_has_chang
 
 
 def test_older_tab_keeps_its_participant_in_the_other_time_zone(poll: Event, open_page: OpenPage) -> None:
-    ben, cleo = (f"{poll.link}#{poll.respond(name, '09:30', '10:30', 'monday')}" for name in ("Ben", "Cleo"))
+    ben, cleo = (f"{poll.link}#{poll.answer(name, '09:30', '10:30', 'monday')}" for name in ("Ben", "Cleo"))
     page = open_page(ben, timezone_id="Pacific/Honolulu")
     expect(page.get_by_label("Your name", exact=True)).to_have_value("Ben")
     newer_tab = page.context.new_page()

@@ -7,7 +7,7 @@ import requests
 from playwright.sync_api import Page, Route, expect
 
 from tests.support.browsers.browser import TIMEZONE, OpenPage
-from tests.support.browsers.event_page import DAY, Event, hour_cell, respond, save, stop_updates
+from tests.support.browsers.event_page import DAY, Event, answer, hour_cell, save, stop_updates
 from tests.support.system.servers import System
 from tests.support.users import factories
 
@@ -24,7 +24,7 @@ def press_save(page: Page) -> None:
     page.get_by_role("button", name="Save", exact=True).click()
 
 
-def test_response_after_scheduling_is_not_reported_as_saved(open_page: OpenPage, event: Event) -> None:
+def test_answer_after_scheduling_is_not_reported_as_saved(open_page: OpenPage, event: Event) -> None:
     page = open_page(event.link, timezone_id=TIMEZONE)
     page.get_by_label("Your name", exact=True).fill("Ben")
     hour_cell(page, "10:00").click()
@@ -41,7 +41,7 @@ def test_response_after_scheduling_is_not_reported_as_saved(open_page: OpenPage,
 
 def test_shared_url_does_not_show_the_saved_message(open_page: OpenPage, event: Event) -> None:
     ben = open_page(event.link, timezone_id=TIMEZONE)
-    respond(ben, "Ben", "10:00")
+    answer(ben, "Ben", "10:00")
 
     cleo = open_page(ben.url, timezone_id=TIMEZONE)
     old_url = open_page(f"{event.link}#saved", timezone_id=TIMEZONE)
@@ -94,7 +94,7 @@ def test_throttled_save_keeps_the_page(open_page: OpenPage, event: Event) -> Non
 
 def test_rename_saved_twice_and_from_a_second_tab_is_one_participant(open_page: OpenPage, event: Event) -> None:
     page = open_page(event.link, timezone_id=TIMEZONE)
-    respond(page, "Bne", "10:00")
+    answer(page, "Bne", "10:00")
     tab = page.context.new_page()
     tab.goto(event.link)
 
@@ -140,7 +140,7 @@ def test_different_name_never_overwrites_the_saved_participant(
 
 
 def test_organizer_does_not_replace_a_guest_of_the_same_name(open_page: OpenPage, event: Event) -> None:
-    event.respond("Anna", "09:00", "12:00")
+    event.answer("Anna", "09:00", "12:00")
     page = open_page(event.organizer_link, timezone_id=TIMEZONE)
     page.get_by_text("Add my availability").click()
     page.get_by_label("Your name", exact=True).fill("Anna")
@@ -189,9 +189,9 @@ def test_weekly_availability_applies_until_hours_are_painted(open_page: OpenPage
 
 
 def test_personal_link_takes_precedence_over_the_browsers_previous_user(open_page: OpenPage, event: Event) -> None:
-    cleo = event.respond("Cleo", "12:00", "13:00")
+    cleo = event.answer("Cleo", "12:00", "13:00")
     page = open_page(event.link, timezone_id=TIMEZONE)
-    respond(page, "Ben", "10:00")
+    answer(page, "Ben", "10:00")
     name = page.get_by_label("Your name", exact=True)
 
     page.goto(f"{event.link}#{cleo}")
@@ -206,9 +206,9 @@ def test_personal_link_takes_precedence_over_the_browsers_previous_user(open_pag
     assert event.participant_names == ["Ben", "Cleo"]
 
 
-def test_response_survives_lost_cookies(open_page: OpenPage, event: Event) -> None:
+def test_answer_survives_lost_cookies(open_page: OpenPage, event: Event) -> None:
     page = open_page(event.link, timezone_id=TIMEZONE)
-    respond(page, "Ben", "10:00")
+    answer(page, "Ben", "10:00")
     link = page.get_by_label("Your personal link", exact=True).first.input_value()
     page.context.clear_cookies()
     page.goto(event.link)

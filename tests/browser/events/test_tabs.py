@@ -7,7 +7,7 @@ import requests
 from playwright.sync_api import Locator, Page, expect
 
 from tests.support.browsers.browser import SWITCH_TAB, TIMEZONE, OpenPage
-from tests.support.browsers.event_page import DAY, Event, hour_cell, paint, respond, save, schedule_button
+from tests.support.browsers.event_page import DAY, Event, answer, hour_cell, paint, save, schedule_button
 from tests.support.system.servers import System
 
 pytestmark = pytest.mark.extended
@@ -93,7 +93,7 @@ def test_tab_switches_when_its_visitor_asks(ben: Page, event: Event) -> None:
     ben.get_by_role("button", name="I’m Cleo").click()
     expect_visitor(ben, "Cleo")
 
-    ben.goto(f"{event.link}#{event.respond('Dan', '09:00', '10:00')}")
+    ben.goto(f"{event.link}#{event.answer('Dan', '09:00', '10:00')}")
     expect_visitor(ben, "Dan")
     expect(ben).to_have_url(event.link)
 
@@ -111,7 +111,7 @@ def test_tab_follows_a_rename_by_the_organizer(ben: Page, event: Event) -> None:
     expect_visitor(ben, "Benjamin")
 
 
-def test_tab_of_a_removed_participant_starts_a_new_response(ben: Page, event: Event) -> None:
+def test_tab_of_a_removed_participant_starts_a_new_answer(ben: Page, event: Event) -> None:
     call_as_organizer(event, "DELETE", "/people/Ben")
 
     for _ in range(2):
@@ -174,10 +174,10 @@ def test_personal_link_of_a_tab_undoes_its_decline_elsewhere(ben: Page, event: E
 
 
 def test_tab_of_the_organizer_still_manages_the_poll(open_page: OpenPage, event: Event) -> None:
-    event.respond("Ben", "10:00", "11:00")
+    event.answer("Ben", "10:00", "11:00")
     page = open_page(event.organizer_link, timezone_id=TIMEZONE)
     expect(schedule_button(page)).to_be_visible()
-    cleo = open_tab(page, f"{event.link}#{event.respond('Cleo', '10:00', '12:00')}")
+    cleo = open_tab(page, f"{event.link}#{event.answer('Cleo', '10:00', '12:00')}")
     expect_visitor(cleo, "Cleo")
 
     page.get_by_role("link", name="Edit Ben").click()
@@ -211,14 +211,14 @@ def test_open_tab_offers_one_switch_after_scheduling_and_after_reopening(ben: Pa
     expect(ben.get_by_text("Not Ben?")).to_have_count(1)
 
 
-@pytest.mark.parametrize("has_responded", [False, True])
-def test_organizer_responds_in_a_tab_from_before_she_opened_her_link(open_page, event, has_responded):
-    if has_responded:
-        respond(open_page(event.organizer_link, timezone_id=TIMEZONE), "Ann", "10:00")
+@pytest.mark.parametrize("has_answered", [False, True])
+def test_organizer_answers_in_a_tab_from_before_she_opened_her_link(open_page, event, has_answered):
+    if has_answered:
+        answer(open_page(event.organizer_link, timezone_id=TIMEZONE), "Ann", "10:00")
     page = open_page(event.link, timezone_id=TIMEZONE)
     expect(open_tab(page, event.organizer_link).get_by_role("link", name="Edit poll")).to_be_visible()
-    if not has_responded:  # only a refresh can tell her from a guest
-        event.respond("Ben", "10:00", "11:00")
+    if not has_answered:  # only a refresh can tell her from a guest
+        event.answer("Ben", "10:00", "11:00")
         page.evaluate(SWITCH_TAB)
         expect(page.get_by_text("Not the organizer?")).to_be_visible()
 

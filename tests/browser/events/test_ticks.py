@@ -153,7 +153,7 @@ def test_section_in_use_does_not_repeat_old_news_in_the_others(site, tab, mark_h
     assert list_changes_in_the_next_minute(site, tab, reloads=True) == []
 
 
-def test_error_of_a_late_response_stays_below_the_notice(system, site, dora, tab, mark_hour):
+def test_error_of_a_late_answer_stays_below_the_notice(system, site, dora, tab, mark_hour):
     put = mark_hour("attendee", "dates")
     tab.reload()
     book(system, dora)

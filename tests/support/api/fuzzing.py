@@ -26,7 +26,7 @@ _ONE_OF = {
     ("grid", "intervals"): ("NewAvailability",),
     ("row", "intervals"): ("NewOverride", "NewOverrides"),
 }
-_RESPONSE_RULES = {
+_ANSWER_RULES = {
     "oneOf": [{"required": ["intervals"]}, {"required": ["email"]}, {"required": ["name"], "maxProperties": 1}],
     "dependentRequired": {"timezone": ["intervals"]},
 }
@@ -54,7 +54,7 @@ def before_load_schema(context: HookContext, raw_schema: dict[str, Any]) -> None
     # Only a sample, because fuzzing all time zones would take too long.
     schemas["TimeZone"]["enum"] = ["UTC", *sorted(timezones.get_timezone_names())[::50]]
     schemas["Moment"]["pattern"] = _DATE_TIME_PATTERN
-    schemas.get("NewAnswer", {}).update(_RESPONSE_RULES)
+    schemas.get("NewAnswer", {}).update(_ANSWER_RULES)
     for fields, names in _ONE_OF.items():
         for name in schemas.keys() & {*names}:
             schemas[name]["oneOf"] = [{"required": [field]} for field in fields]

@@ -54,7 +54,7 @@ class Event:
         """The names of the participants."""
         return [person["name"] for person in requests.get(self.api, timeout=30).json()["people"]]
 
-    def respond(self, name: str, start: str, end: str, day: date | str = DAY, key: str = "") -> str:
+    def answer(self, name: str, start: str, end: str, day: date | str = DAY, key: str = "") -> str:
         """Save a response with one interval through the API. Return the key, if the participant is new."""
         body = {"intervals": [{"day" if isinstance(day, str) else "date": str(day), "start": start, "end": end}]}
         headers = {"Authorization": f"Bearer {key}"} if key else {}
@@ -103,7 +103,7 @@ def hour_cell(page: Page, time: str, day: date = DAY) -> Locator:
     return page.get_by_role("gridcell", name=re.compile(rf"^{day:%A %-d %b} {time}"))
 
 
-def respond(page: Page, name: str, *times: str, day: date = DAY) -> None:
+def answer(page: Page, name: str, *times: str, day: date = DAY) -> None:
     """Mark some hours, and save them under a name."""
     page.get_by_label("Your name", exact=True).fill(name)
     for time in times:

@@ -8,10 +8,10 @@ from django.utils.html import strip_tags
 
 from tests.support.access.tokens import auth_headers
 from tests.support.pages.parsing import read_form, read_markup
-from user_service.contrib.events.services.answering import save_edited_response, save_response
+from user_service.contrib.events.services.answering import save_answer, save_edited_answer
 from user_service.contrib.meetings import store
 from user_service.contrib.meetings.identifiers import hash_key
-from user_service.contrib.meetings.models import ResponseInput
+from user_service.contrib.meetings.models import AnswerInput
 from user_service.contrib.meetings.permissions import Credentials
 from user_service.contrib.meetings.services.ownership import Holder
 
@@ -36,19 +36,19 @@ class Poll:
         created = api_request("POST", "/events", token, body).json()
         self._api_request, self.id, self.key = api_request, created["id"], created["key"]
         self.path = f"/event/{self.id}"
-        self.respond("Ben", BEN)
-        self.respond("Cleo", CLEO)
+        self.answer("Ben", BEN)
+        self.answer("Cleo", CLEO)
 
     @property
     def stored(self):
         return store.get(self.id)
 
-    def respond(self, name, key):
+    def answer(self, name, key):
         """Respond as on the page. With the organizer's key, that is the organizer's own response."""
         if key == self.key:
-            save_edited_response(self.id, name, ResponseInput(), Credentials(key), name, Holder(None, hash_key(key)))
+            save_edited_answer(self.id, name, AnswerInput(), Credentials(key), name, Holder(None, hash_key(key)))
         else:
-            save_response(self.id, name, ResponseInput(), Credentials(key))
+            save_answer(self.id, name, AnswerInput(), Credentials(key))
 
     def call(self, method, path, body=None, key=None):
         response = self._api_request(method, f"/events/{self.id}{path}", key or self.key, body)

@@ -59,16 +59,16 @@ def lunch(create_event: Callable[..., CreatedEvent]) -> CreatedEvent:
 
 
 @pytest.fixture
-def respond(api_request: ApiRequest) -> ApiRequest:
+def answer(api_request: ApiRequest) -> ApiRequest:
     """Return a function that saves a guest's response and returns the new participant's key."""
 
-    def respond(event: CreatedEvent, name: str, *intervals: dict[str, Any], **fields: Any) -> str:
+    def answer(event: CreatedEvent, name: str, *intervals: dict[str, Any], **fields: Any) -> str:
         body = {"intervals": intervals or [TUESDAY_NOON], **fields}
         response = api_request("PUT", f"{event.path}/people/{quote(name)}", body)
         assert response.status_code == 201, response.content
         return str(response.json()["key"])
 
-    return respond
+    return answer
 
 
 @pytest.fixture

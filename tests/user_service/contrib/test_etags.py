@@ -22,9 +22,9 @@ RESOURCES = {
 
 
 @pytest.fixture
-def send(api_request, book, lunch, respond, path):
+def send(api_request, book, lunch, answer, path):
     book("one", hour(9))
-    respond(lunch, "Dora")
+    answer(lunch, "Dora")
     api_request("PUT", f"{USER}/overrides/2030-02-01", {"intervals": []})
 
     def send(method, body=None, **headers):

@@ -64,7 +64,7 @@ class Resources:
         self._store("PUT", f"{path}/people/Cyd", {"intervals": []})
         return Resource("PATCH", path, key=event["key"])
 
-    def _respond(self, body: dict[str, Any]) -> Resource:
+    def _answer(self, body: dict[str, Any]) -> Resource:
         path = f"{self.event().path}/people/Ben"
         return Resource("PUT", path, key=self._store("PUT", path, body)["key"])
 
@@ -117,10 +117,10 @@ class Resources:
         return Resource("PUT", f"{event.path}/slot", event.path, lambda body: body["slot"] | body["series"], event.key)
 
     def guest_participant(self) -> Resource:
-        return self._respond({"intervals": [TUESDAY_NOON | {"if_needed": True}], "timezone": "Europe/London"})
+        return self._answer({"intervals": [TUESDAY_NOON | {"if_needed": True}], "timezone": "Europe/London"})
 
     def user_participant(self) -> Resource:
-        return self._respond({"email": BEN})
+        return self._answer({"email": BEN})
 
     def booking(self) -> Resource:
         return self._put(BOOKING, INTERVIEW | hour(9))
@@ -295,7 +295,7 @@ def test_outdated_copy_with_if_match_gets_412(resources: Resources, api_request:
     assert write(week, response.json(), **{"If-Match": response["ETag"]}).status_code == 412
 
 
-def test_event_can_be_sent_back_after_a_new_response_and_after_its_dates(
+def test_event_can_be_sent_back_after_a_new_answer_and_after_its_dates(
     resources: Resources, api_request: Any, read: Any, write: Any, time_machine: Any
 ) -> None:
     event = resources.event()

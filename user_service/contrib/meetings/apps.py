@@ -25,5 +25,5 @@ class MeetingsConfig(AppConfig):
         worker.periodic_tasks_due.connect(tasks.sync_stalled_reservations)
         worker.repair_started.connect(tasks.apply_timezone_rules)
         worker.repair_started.connect(tasks.apply_booking_days)
-        worker.repair_started.connect(poll_index.index_responses)
+        worker.repair_started.connect(poll_index.index_answers)
         worker.repair_due.connect(tasks.release_orphaned)

@@ -38,7 +38,7 @@ class UnknownParticipant(APIProblem):
         super().__init__(gettext("There is no answer by %(name)s.") % {"name": name})
 
 
-class NoResponses(APIProblem):
+class NoAnswers(APIProblem):
     """The event has no participants, so there is no availability to query."""
 
     status_code = HTTPStatus.NOT_FOUND

@@ -16,13 +16,13 @@ class Subscription:
 
     Attributes:
         participant_digest: The digest of the participant's key, or "" for the organizer.
-        response_count: The organizer gets an email once this many participants have responded; 0 for no such email.
+        answer_count: The organizer gets an email once this many participants have responded; 0 for no such email.
         participant_key: Lets the browser that confirms the subscription act as the participant.
     """
 
     email: str
     participant_digest: str
-    response_count: int
+    answer_count: int
     language: str
     participant_key: str = ""  # absent in links from release 1.5
 
@@ -32,7 +32,7 @@ def make_opt_in_token(event_id: str, subscription: Subscription) -> str:
         event_id,
         subscription.email,
         subscription.participant_digest,
-        subscription.response_count,
+        subscription.answer_count,
         subscription.language,
         subscription.participant_key,
     )

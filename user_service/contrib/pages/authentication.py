@@ -66,7 +66,7 @@ def get_visitor_credentials(request: HttpRequest, aggregate: EventAggregate, nam
 
 def _prefer_key(aggregate: EventAggregate, credentials: Credentials) -> Credentials:
     """Return credentials that identify one person. In a poll, that is the owner of the key, whoever is logged in."""
-    if not aggregate.event.rules.takes_responses or credentials.caller in (None, ADMINISTRATOR):
+    if not aggregate.event.rules.takes_answers or credentials.caller in (None, ADMINISTRATOR):
         return credentials
     key, login = Credentials(key=credentials.key), Credentials(caller=credentials.caller)
     if key.is_organizer(aggregate.event):

@@ -4,7 +4,7 @@ Cookies and forms stay in a browser after a logout. So if a login manages an eve
 there depends on a key that the browser has:
 
 - The browser gets no key, and loses the organizer's key if it had it: `activate_key` and `refresh_keys`.
-- The organizer's response belongs to whoever manages the event: `get_response_digest`.
+- The organizer's response belongs to whoever manages the event: `get_answer_digest`.
 - The key in a booking form opens nothing, and works for one user: `build_booking_digest` and `can_resubmit_booking`.
 - After a logout, pages ask for the login instead of a personal link: `has_login` and `belongs_to_login`.
 
@@ -40,8 +40,8 @@ def activate_key(
 def refresh_keys(request: HttpRequest, response: HttpResponse, event: Event, caller: Caller | None) -> None:
     """Update the keys of a browser that opens the page of an event."""
     key = cookies.get_key(request)
-    can_own_response = caller is not None and bool(caller.email) and caller.has_scope(Scope.SELF)
-    if key is None and not (can_own_response or is_managed_by(event, caller)):
+    can_own_answer = caller is not None and bool(caller.email) and caller.has_scope(Scope.SELF)
+    if key is None and not (can_own_answer or is_managed_by(event, caller)):
         # Issue the key now, so that submitting the form twice does not add a second participant.
         activate_key(request, response, event, generate_key(), caller)
     elif not all(_may_keep(other, event, caller) for other in cookies.get_all_keys(request)):
@@ -65,7 +65,7 @@ def _may_keep(key: str | None, event: Event, caller: Caller | None) -> bool:
     return not (is_managed_by(event, caller) and Credentials(key=key).is_organizer(event))
 
 
-def get_response_digest(event: Event, credentials: Credentials, *, is_for_other: bool) -> KeyDigest | None:
+def get_answer_digest(event: Event, credentials: Credentials, *, is_for_other: bool) -> KeyDigest | None:
     """Return the `key_digest` for a new response, or None if it gets the browser's key."""
     if is_for_other:
         return key_digests.generate_unmatched()

@@ -12,14 +12,14 @@ def event_path(event_id: str) -> str:
     return f"/event/{event_id}"
 
 
-def get_response_params(request: HttpRequest) -> dict[str, str]:
+def get_answer_params(request: HttpRequest) -> dict[str, str]:
     """Return the parameters that select whose response an event's page edits. Links back to that page need them."""
     return {name: request.GET.get(name, "") for name in ("person", "new") if name in request.GET}
 
 
-def response_path(request: HttpRequest, event_id: str) -> str:
+def answer_path(request: HttpRequest, event_id: str) -> str:
     """Return the path of an event's page, with the response that this request is about."""
-    query = urlencode(get_response_params(request))
+    query = urlencode(get_answer_params(request))
     return f"{event_path(event_id)}?{query}" if query else event_path(event_id)
 
 

@@ -19,7 +19,7 @@ class EmailSerializer(StrictSerializer):
     email = EmailField()
 
 
-class ResponseFormSerializer(StrictSerializer):
+class AnswerFormSerializer(StrictSerializer):
     """The name of a participant, and the time zone in which the grid was shown."""
 
     name = NewNameField(error_messages={"blank": gettext_lazy("Write your name.")})

@@ -5,6 +5,7 @@ from django.urls import path
 from user_service.contrib.pages.calendars.views import CalendarsPageView, ConnectCallbackView, ConnectView
 from user_service.contrib.pages.overrides.views import OverridesPageView
 from user_service.contrib.pages.views import (
+    answers,
     auth,
     bookings,
     contacts,
@@ -12,7 +13,6 @@ from user_service.contrib.pages.views import (
     events,
     participants,
     reschedule,
-    responses,
     schedule,
     subscriptions,
     tokens,
@@ -22,7 +22,7 @@ from user_service.contrib.pages.week.views import JoinView, WeekView
 urlpatterns = [
     path("event/book", bookings.BookingCreateView.as_view(), name="event-book"),
     path("event/new", events.EventCreateView.as_view(), name="event-new"),
-    path("event/<event:event_id>", responses.EventDetailView.as_view(), name="event-page"),
+    path("event/<event:event_id>", answers.EventDetailView.as_view(), name="event-page"),
     path("event/<event:event_id>/absences", participants.AbsenceView.as_view(), name="event-page-absences"),
     path("event/<event:event_id>/calendar", download.CalendarDownloadView.as_view(), name="event-page-calendar"),
     path("event/<event:event_id>/change", events.EventUpdateView.as_view(), name="event-page-change"),

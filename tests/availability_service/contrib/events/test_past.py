@@ -19,8 +19,8 @@ def list_free_time(client, users):
         hours = {"start": start, "end": end}
         poll = {"title": "Choir", "timezone": "UTC", "weekdays": ["monday"], "duration": duration, **hours}
         event = requests.post(f"{users.url}/events", json=poll, timeout=30).json()["id"]
-        response = {"intervals": [{"day": "monday", **hours}]}
-        requests.put(f"{users.url}/events/{event}/people/Ann", json=response, timeout=30).raise_for_status()
+        answer = {"intervals": [{"day": "monday", **hours}]}
+        requests.put(f"{users.url}/events/{event}/people/Ann", json=answer, timeout=30).raise_for_status()
         with time_machine.travel(datetime.fromisoformat(now), tick=False):
             body = {"event": event, "meeting": {}, **MONDAY}
             result = client.post("/availability/segments", body, format="json").json()

@@ -28,11 +28,11 @@ def _hours(date: str, start: str, end: str, **extra: Any) -> dict[str, Any]:
 def event(availability: Service, users: Service) -> str:
     """Create an event. Ann and Ben are free on Monday from 11 (Ben only if needed) and on Tuesday from 12."""
     created = requests.post(f"{users.url}/events", json=LUNCH, timeout=30).json()
-    responses = {
+    answers = {
         "Ann": [_hours("2030-01-07", "11:00", "15:00"), _hours("2030-01-08", "11:00", "15:00")],
         "Ben": [_hours("2030-01-07", "11:00", "13:00", if_needed=True), _hours("2030-01-08", "12:00", "15:00")],
     }
-    for name, intervals in responses.items():
+    for name, intervals in answers.items():
         participant_url = f"{users.url}/events/{created['id']}/people/{name}"
         assert requests.put(participant_url, json={"intervals": intervals}, timeout=30).status_code == 201
     return str(created["id"])
@@ -43,8 +43,8 @@ def trio(availability: Service, users: Service) -> Any:
     """Create an event. Ann shares 15 minutes with Cleo, and two hours with Ben."""
     created = requests.post(f"{users.url}/events", json=LUNCH, timeout=30).json()
     for name, start, end in (("Ann", "11:00", "15:00"), ("Ben", "13:00", "15:00"), ("Cleo", "11:00", "11:15")):
-        response = {"intervals": [_hours("2030-01-07", start, end)]}
-        requests.put(f"{users.url}/events/{created['id']}/people/{name}", json=response, timeout=30)
+        answer = {"intervals": [_hours("2030-01-07", start, end)]}
+        requests.put(f"{users.url}/events/{created['id']}/people/{name}", json=answer, timeout=30)
     return created
 
 

@@ -12,8 +12,8 @@ def _read(api_request: Any, event: Any) -> Any:
     return icalendar.Calendar.from_ical(response.content)
 
 
-def test_scheduled_time_is_in_utc(api_request: Any, lunch: Any, respond: Any) -> None:
-    respond(lunch, "Ben")
+def test_scheduled_time_is_in_utc(api_request: Any, lunch: Any, answer: Any) -> None:
+    answer(lunch, "Ben")
     slot = {"start": "2030-01-08T12:00:00+01:00", "end": "2030-01-08T13:00:00+01:00"}
     api_request("PUT", f"{lunch.path}/slot", slot, lunch.key)
 
@@ -24,9 +24,9 @@ def test_scheduled_time_is_in_utc(api_request: Any, lunch: Any, respond: Any) ->
     assert event["SUMMARY"] == "Team lunch"
 
 
-def test_unscheduled_event_lists_its_participants(api_request: Any, lunch: Any, respond: Any) -> None:
-    respond(lunch, "Ben")
-    respond(lunch, "Cleo")
+def test_unscheduled_event_lists_its_participants(api_request: Any, lunch: Any, answer: Any) -> None:
+    answer(lunch, "Ben")
+    answer(lunch, "Cleo")
 
     calendar = _read(api_request, lunch)
 
@@ -48,9 +48,9 @@ def test_place_is_the_location_until_it_is_removed(api_request: Any, create_even
     assert "LOCATION" not in _read(api_request, event).walk("VEVENT")[0]
 
 
-def test_names_and_titles_are_escaped(api_request: Any, create_event: Any, respond: Any) -> None:
+def test_names_and_titles_are_escaped(api_request: Any, create_event: Any, answer: Any) -> None:
     event = create_event(title="Lunch; BEGIN:VEVENT, \\n")
-    respond(event, "Ben; DTSTART:20300101")
+    answer(event, "Ben; DTSTART:20300101")
 
     (component,) = _read(api_request, event).walk("VEVENT")
 

@@ -32,9 +32,9 @@ def store_legacy_participant(event: CreatedEvent, name: str, key: str) -> None:
 
 @pytest.mark.parametrize("name", SAME)
 def test_invisible_characters_do_not_create_a_second_participant(
-    api_request: Any, lunch: CreatedEvent, respond: Any, name: str
+    api_request: Any, lunch: CreatedEvent, answer: Any, name: str
 ) -> None:
-    key = respond(lunch, "Ann")
+    key = answer(lunch, "Ann")
 
     assert_problem(api_request("PUT", f"{lunch.path}/people/{quote(name)}", {"intervals": []}), 403, code="name-taken")
     assert api_request("PUT", f"{lunch.path}/people/{quote(name)}", {"intervals": []}, key).status_code == 200
@@ -42,19 +42,17 @@ def test_invisible_characters_do_not_create_a_second_participant(
 
 
 @pytest.mark.parametrize("name", ["Anna", "Änn", "A nn", "\u674e\u96f7"])
-def test_names_that_look_different_are_different(
-    api_request: Any, lunch: CreatedEvent, respond: Any, name: str
-) -> None:
+def test_names_that_look_different_are_different(api_request: Any, lunch: CreatedEvent, answer: Any, name: str) -> None:
     for spelling in ("Ann", name):
-        respond(lunch, spelling)
+        answer(lunch, spelling)
 
     assert set(names(api_request, lunch)) == {"Ann", name}
 
 
 def test_participants_are_looked_up_by_their_legacy_name_first(
-    api_request: Any, lunch: CreatedEvent, respond: Any
+    api_request: Any, lunch: CreatedEvent, answer: Any
 ) -> None:
-    respond(lunch, "Ann")
+    answer(lunch, "Ann")
     store_legacy_participant(lunch, OLD, OLD.lower())
 
     second = f"{lunch.path}/people/{quote(OLD)}"
@@ -71,9 +69,9 @@ def test_participants_are_looked_up_by_their_legacy_name_first(
 
 
 def test_legacy_name_with_invisible_characters_is_the_same_participant(
-    api_request: Any, lunch: CreatedEvent, respond: Any
+    api_request: Any, lunch: CreatedEvent, answer: Any
 ) -> None:
-    key = respond(lunch, "Ann")
+    key = answer(lunch, "Ann")
     store_legacy_participant(lunch, OLD, OLD.lower())
     assert api_request("DELETE", f"{lunch.path}/people/Ann", key=lunch.key).status_code == 204
 
@@ -97,8 +95,8 @@ def test_dots_are_rejected_as_a_calendar_name(api_request: Any, ann: Any, name: 
     assert api_request("PUT", f"/users/{ann['email']}/calendars/{name}", body).status_code == 400
 
 
-def test_page_removes_participants_whose_names_are_dots(api_request: Any, lunch: CreatedEvent, respond: Any) -> None:
-    respond(lunch, "Ann")
+def test_page_removes_participants_whose_names_are_dots(api_request: Any, lunch: CreatedEvent, answer: Any) -> None:
+    answer(lunch, "Ann")
     store_legacy_participant(lunch, "..", "..")
     path = lunch.path.replace("events", "event")
     organizer = Client(enforce_csrf_checks=True)

@@ -69,10 +69,10 @@ def get_vevent(mail: Any) -> Any:
 
 
 def test_consecutively_skipped_dates_are_debounced_into_one_email(
-    create_event: Any, respond: Any, subscribe: Any, schedule: Any, receive_emails: Any
+    create_event: Any, answer: Any, subscribe: Any, schedule: Any, receive_emails: Any
 ) -> None:
     choir = create_event(**CHOIR)
-    subscribe(choir, respond(choir, "Ben", EVENING), "ben@example.org")
+    subscribe(choir, answer(choir, "Ben", EVENING), "ben@example.org")
     schedule(choir, SERIES)
     [(_, text)] = receive_emails()
     assert text.splitlines()[2] == "Tue 12 Mar, 19:00 to 20:30, then every week until Tue 9 Apr (Europe/Berlin)"
@@ -91,9 +91,9 @@ def test_consecutively_skipped_dates_are_debounced_into_one_email(
 
 
 def test_debounce_ends_after_a_minute_of_continuous_changes(
-    api_request: Any, lunch: Any, respond: Any, subscribe: Any, schedule: Any, receive_emails: Any
+    api_request: Any, lunch: Any, answer: Any, subscribe: Any, schedule: Any, receive_emails: Any
 ) -> None:
-    subscribe(lunch, respond(lunch, "Ben"), "ben@example.org")
+    subscribe(lunch, answer(lunch, "Ben"), "ben@example.org")
     schedule(lunch, NOON)
     waited = 0
     while not (messages := receive_emails(5)):
@@ -108,12 +108,12 @@ def test_debounce_ends_after_a_minute_of_continuous_changes(
 
 
 def test_reverted_change_sends_nothing(
-    api_request: Any, lunch: Any, respond: Any, subscribe: Any, receive_emails: Any, mail_server: Any
+    api_request: Any, lunch: Any, answer: Any, subscribe: Any, receive_emails: Any, mail_server: Any
 ) -> None:
     def schedule(event: Any, time: dict[str, str]) -> None:
         assert api_request("PUT", f"{event.path}/slot", time, event.key).status_code == 200
 
-    subscribe(lunch, respond(lunch, "Ben"), "ben@example.org")
+    subscribe(lunch, answer(lunch, "Ben"), "ben@example.org")
     schedule(lunch, ONE)
     api_request("DELETE", f"{lunch.path}/slot", key=lunch.key)
     assert receive_emails() == [], "nobody was notified of the first time"
@@ -132,9 +132,9 @@ def test_reverted_change_sends_nothing(
 
 
 def test_update_starts_with_a_summary_of_the_changes(
-    api_request: Any, lunch: Any, respond: Any, subscribe: Any, schedule: Any, receive_emails: Any
+    api_request: Any, lunch: Any, answer: Any, subscribe: Any, schedule: Any, receive_emails: Any
 ) -> None:
-    subscribe(lunch, respond(lunch, "Ben"), "ben@example.org")
+    subscribe(lunch, answer(lunch, "Ben"), "ben@example.org")
     schedule(lunch, NOON)
     receive_emails()
     schedule(lunch, ONE)
@@ -160,12 +160,12 @@ def test_update_starts_with_a_summary_of_the_changes(
 
 
 def test_invitation_has_the_participation_status_and_no_rsvp(
-    lunch: Any, respond: Any, subscribe: Any, schedule: Any, receive_emails: Any
+    lunch: Any, answer: Any, subscribe: Any, schedule: Any, receive_emails: Any
 ) -> None:
     """Nobody would read the replies."""
-    subscribe(lunch, respond(lunch, "Ben"), "ben@example.org")
+    subscribe(lunch, answer(lunch, "Ben"), "ben@example.org")
     subscribe(
-        lunch, respond(lunch, "Cleo", {"date": "2030-01-09", "start": "12:00", "end": "14:00"}), "cleo@example.org"
+        lunch, answer(lunch, "Cleo", {"date": "2030-01-09", "start": "12:00", "end": "14:00"}), "cleo@example.org"
     )
     subscribe(lunch, lunch.key, "ann@example.org")
     schedule(lunch, NOON)
@@ -183,9 +183,9 @@ def test_invitation_has_the_participation_status_and_no_rsvp(
 
 
 def test_calendar_entry_has_the_body_and_says_how_to_decline(
-    lunch: Any, respond: Any, subscribe: Any, schedule: Any, receive_emails: Any
+    lunch: Any, answer: Any, subscribe: Any, schedule: Any, receive_emails: Any
 ) -> None:
-    subscribe(lunch, respond(lunch, "Ben"), "ben@example.org")
+    subscribe(lunch, answer(lunch, "Ben"), "ben@example.org")
     schedule(lunch, NOON)
 
     [(message, text)] = receive_emails()
@@ -198,14 +198,14 @@ def test_calendar_entry_has_the_body_and_says_how_to_decline(
     assert 'name="remove" value="Ben"' in Client().get(extract_link_path(button_link)).text
 
 
-def test_time_is_shown_in_the_time_zone_of_the_response(
-    api_request: Any, create_user: Any, lunch: Any, respond: Any, subscribe: Any, receive_emails: Any
+def test_time_is_shown_in_the_time_zone_of_the_answer(
+    api_request: Any, create_user: Any, lunch: Any, answer: Any, subscribe: Any, receive_emails: Any
 ) -> None:
     """Nia travels, Ben has responded with his week, and the organizer has not responded."""
     create_user("nia@example.org", timezone="Europe/Berlin")
     create_user("ben@example.org", timezone="Europe/London")
     morning = {"date": "2030-01-08", "start": "05:00", "end": "09:00"}
-    subscribe(lunch, respond(lunch, "Nia", morning, timezone="America/New_York"), "nia@example.org")
+    subscribe(lunch, answer(lunch, "Nia", morning, timezone="America/New_York"), "nia@example.org")
     key = api_request("PUT", f"{lunch.path}/people/Ben", {"email": "ben@example.org"}).json()["key"]
     subscribe(lunch, key, "home@example.org")
     subscribe(lunch, lunch.key, "ann@example.org")
@@ -220,10 +220,10 @@ def test_time_is_shown_in_the_time_zone_of_the_response(
 
 @pytest.mark.quick
 def test_link_in_the_email_declines_only_after_confirmation(
-    api_request: Any, lunch: Any, respond: Any, subscribe: Any, schedule: Any, receive_emails: Any
+    api_request: Any, lunch: Any, answer: Any, subscribe: Any, schedule: Any, receive_emails: Any
 ) -> None:
-    subscribe(lunch, respond(lunch, "Ben"), "ben@example.org")
-    respond(lunch, "Cleo")
+    subscribe(lunch, answer(lunch, "Ben"), "ben@example.org")
+    answer(lunch, "Cleo")
     subscribe(lunch, lunch.key, "ann@example.org")
     schedule(lunch, NOON)
     link = next(extract_link_path(text) for message, text in receive_emails() if message["To"] == "ben@example.org")
@@ -249,9 +249,9 @@ def test_link_in_the_email_declines_only_after_confirmation(
 
 
 def test_organizer_is_notified_of_each_withdrawal(
-    api_request: Any, lunch: Any, respond: Any, subscribe: Any, schedule: Any, receive_emails: Any
+    api_request: Any, lunch: Any, answer: Any, subscribe: Any, schedule: Any, receive_emails: Any
 ) -> None:
-    keys = {name: respond(lunch, name) for name in ("Ben", "Cleo", "Dee")}
+    keys = {name: answer(lunch, name) for name in ("Ben", "Cleo", "Dee")}
     subscribe(lunch, lunch.key, "ann@example.org")
     schedule(lunch, NOON)
     receive_emails()
@@ -266,10 +266,10 @@ def test_organizer_is_notified_of_each_withdrawal(
 
 
 def test_declined_date_notifies_the_organizer_and_updates_the_invitation(
-    create_event: Any, respond: Any, subscribe: Any, schedule: Any, receive_emails: Any
+    create_event: Any, answer: Any, subscribe: Any, schedule: Any, receive_emails: Any
 ) -> None:
     choir = create_event(**CHOIR)
-    ben = subscribe(choir, respond(choir, "Ben", EVENING), "ben@example.org")
+    ben = subscribe(choir, answer(choir, "Ben", EVENING), "ben@example.org")
     subscribe(choir, choir.key, "ann@example.org")
     schedule(choir, SERIES)
     receive_emails()
@@ -294,10 +294,10 @@ def test_declined_date_notifies_the_organizer_and_updates_the_invitation(
 
 
 def test_email_emphasizes_a_declined_date_and_names_the_next_one_that_its_recipient_attends(
-    create_event: Any, respond: Any, subscribe: Any, schedule: Any, receive_emails: Any
+    create_event: Any, answer: Any, subscribe: Any, schedule: Any, receive_emails: Any
 ) -> None:
     choir = create_event(**CHOIR)
-    subscribe(choir, respond(choir, "Ben", EVENING), "ben@example.org")
+    subscribe(choir, answer(choir, "Ben", EVENING), "ben@example.org")
     schedule(choir, SERIES)
     [(_, text)] = receive_emails()
 
@@ -310,10 +310,10 @@ def test_email_emphasizes_a_declined_date_and_names_the_next_one_that_its_recipi
 
 
 def test_participants_are_notified_once_of_new_dates(
-    api_request: Any, lunch: Any, respond: Any, subscribe: Any, receive_emails: Any
+    api_request: Any, lunch: Any, answer: Any, subscribe: Any, receive_emails: Any
 ) -> None:
-    key = respond(lunch, "Ben")
-    respond(lunch, "Cleo")
+    key = answer(lunch, "Ben")
+    answer(lunch, "Cleo")
     subscribe(lunch, key, "ben@example.org")
     subscribe(lunch, lunch.key, "ann@example.org")
     days = ["2030-01-08", "2030-01-09", "2030-01-10"]
@@ -333,25 +333,25 @@ def test_participants_are_notified_once_of_new_dates(
 
 
 def test_new_dates_that_another_release_worded_differently_are_not_repeated(
-    api_request: Any, lunch: Any, respond: Any, subscribe: Any, receive_emails: Any
+    api_request: Any, lunch: Any, answer: Any, subscribe: Any, receive_emails: Any
 ) -> None:
-    subscribe(lunch, respond(lunch, "Ben"), "ben@example.org")
+    subscribe(lunch, answer(lunch, "Ben"), "ben@example.org")
     api_request("PATCH", lunch.path, {"dates": ["2030-01-08", "2030-01-09", "2030-01-10"]}, lunch.key)
     [(_, text)] = receive_emails()
     log_key, field = keys.delivery_log(lunch.path.removeprefix("/events/")), "ben@example.org +Ben"
     logged = run(command("HGET", log_key, field))
     run(command("HSET", log_key, field, logged.replace(text.splitlines()[0].encode(), b"There are new days.")))
 
-    respond(lunch, "Cleo")
+    answer(lunch, "Cleo")
 
     assert receive_emails() == []
 
 
 @pytest.mark.usefixtures("ann")
 def test_new_dates_have_the_language_of_the_last_login_and_another_login_does_not_repeat_them(
-    api_request: Any, lunch: Any, respond: Any, subscribe: Any, receive_emails: Any
+    api_request: Any, lunch: Any, answer: Any, subscribe: Any, receive_emails: Any
 ) -> None:
-    subscribe(lunch, respond(lunch, "Ann"), "ann@example.org")
+    subscribe(lunch, answer(lunch, "Ann"), "ann@example.org")
     user = users.update("ann@example.org", lambda user: {"language": "de"})
     owner = Owner(user.id, user.email)
     event_store.update(
@@ -366,27 +366,27 @@ def test_new_dates_have_the_language_of_the_last_login_and_another_login_does_no
     [(message, _)] = receive_emails()
     assert message["Subject"] == "Neue Zeiten: Team lunch"
     users.update(user.email, lambda user: {"language": "fr"})
-    respond(lunch, "Cleo")
+    answer(lunch, "Cleo")
     assert receive_emails() == []
 
 
 @pytest.mark.usefixtures("ann")
-def test_response_count_has_the_language_of_the_last_login(
-    lunch: Any, respond: Any, subscribe: Any, receive_emails: Any
+def test_answer_count_has_the_language_of_the_last_login(
+    lunch: Any, answer: Any, subscribe: Any, receive_emails: Any
 ) -> None:
     subscribe(lunch, lunch.key, "ann@example.org", count="1")
     users.update("ann@example.org", lambda user: {"language": "de"})
 
-    respond(lunch, "Ben")
+    answer(lunch, "Ben")
 
     [(message, _)] = receive_emails()
     assert message["Subject"] == "Neue Antworten: Team lunch"
 
 
 def test_participants_can_share_an_address(
-    api_request: Any, lunch: Any, respond: Any, subscribe: Any, schedule: Any, receive_emails: Any
+    api_request: Any, lunch: Any, answer: Any, subscribe: Any, schedule: Any, receive_emails: Any
 ) -> None:
-    keys = {name: respond(lunch, name) for name in ("Ben", "Cleo")}
+    keys = {name: answer(lunch, name) for name in ("Ben", "Cleo")}
     for key in keys.values():
         subscribe(lunch, key, "home@example.org")
     schedule(lunch, NOON)
@@ -401,21 +401,21 @@ def test_participants_can_share_an_address(
     assert receive_emails() == [], "Cleo still comes"
 
 
-def test_latest_response_count_applies(lunch: Any, respond: Any, subscribe: Any, receive_emails: Any) -> None:
+def test_latest_answer_count_applies(lunch: Any, answer: Any, subscribe: Any, receive_emails: Any) -> None:
     for count in ("2", "3"):
         subscribe(lunch, lunch.key, "ann@example.org", count=count)
-    respond(lunch, "Ben")
-    respond(lunch, "Cleo")
+    answer(lunch, "Ben")
+    answer(lunch, "Cleo")
     assert receive_emails() == []
-    respond(lunch, "Dee")
+    answer(lunch, "Dee")
 
     assert summarize(receive_emails()) == [("ann@example.org", "New answers: Team lunch", "3 people have answered.")]
 
 
 def test_unsubscribing_during_delivery_sends_no_cancellation(
-    lunch: Any, respond: Any, subscribe: Any, schedule: Any, receive_emails: Any, mail_server: Any
+    lunch: Any, answer: Any, subscribe: Any, schedule: Any, receive_emails: Any, mail_server: Any
 ) -> None:
-    subscribe(lunch, respond(lunch, "Ben"), "ben@example.org")
+    subscribe(lunch, answer(lunch, "Ben"), "ben@example.org")
     schedule(lunch, NOON)
     [(_, text)] = receive_emails()
     schedule(lunch, ONE)
@@ -430,29 +430,29 @@ def test_unsubscribing_during_delivery_sends_no_cancellation(
     assert receive_emails() == []
 
 
-def test_response_count_that_release_1_5_reported_is_not_repeated(
-    lunch: Any, respond: Any, subscribe: Any, receive_emails: Any
+def test_answer_count_that_release_1_5_reported_is_not_repeated(
+    lunch: Any, answer: Any, subscribe: Any, receive_emails: Any
 ) -> None:
     """That release sent the number of responses, which can exceed the threshold."""
     subscribe(lunch, lunch.key, "ann@example.org", count="2")
     for name in ("Ben", "Cleo", "Dee"):
-        respond(lunch, name)
+        answer(lunch, name)
     assert len(receive_emails()) == 1
     log_key, field = keys.delivery_log(lunch.path.removeprefix("/events/")), "ann@example.org 2"
     logged = run(command("HGET", log_key, field))
     run(command("HSET", log_key, field, logged.replace(b"2 people", b"3 people")))
 
-    respond(lunch, "Eve")
+    answer(lunch, "Eve")
 
     assert receive_emails() == []
 
 
 def test_poll_names_those_who_are_available_but_no_address(
-    lunch: Any, respond: Any, subscribe: Any, schedule: Any, receive_emails: Any
+    lunch: Any, answer: Any, subscribe: Any, schedule: Any, receive_emails: Any
 ) -> None:
-    subscribe(lunch, respond(lunch, "Ben"), "ben@example.org")
-    subscribe(lunch, respond(lunch, "dee@example.org"), "dee@example.org")
-    respond(lunch, "Cleo", {"date": "2030-01-09", "start": "12:00", "end": "14:00"})
+    subscribe(lunch, answer(lunch, "Ben"), "ben@example.org")
+    subscribe(lunch, answer(lunch, "dee@example.org"), "dee@example.org")
+    answer(lunch, "Cleo", {"date": "2030-01-09", "start": "12:00", "end": "14:00"})
     schedule(lunch, NOON)
 
     (message, text), _ = receive_emails()
@@ -463,9 +463,9 @@ def test_poll_names_those_who_are_available_but_no_address(
 
 
 def test_guest_declines_and_returns_through_the_link_after_unsubscribing(
-    api_request: Any, lunch: Any, respond: Any, subscribe: Any, schedule: Any, receive_emails: Any
+    api_request: Any, lunch: Any, answer: Any, subscribe: Any, schedule: Any, receive_emails: Any
 ) -> None:
-    subscribe(lunch, respond(lunch, "Ben"), "ben@example.org")
+    subscribe(lunch, answer(lunch, "Ben"), "ben@example.org")
     schedule(lunch, NOON)
     [(_, text)] = receive_emails()
     link = extract_link_path(text)
@@ -481,12 +481,12 @@ def test_guest_declines_and_returns_through_the_link_after_unsubscribing(
 
 @pytest.mark.parametrize("series", [{}, {"repeat": "weekly", "until": "2030-04-06"}])
 def test_new_time_zone_of_an_all_day_meeting_sends_nothing(
-    api_request: Any, create_event: Any, respond: Any, subscribe: Any, receive_emails: Any, series: dict[str, str]
+    api_request: Any, create_event: Any, answer: Any, subscribe: Any, receive_emails: Any, series: dict[str, str]
 ) -> None:
     all_day = {"start": "00:00", "end": "24:00"}
     hike = create_event(title="Hike", dates=None, weekdays=["saturday"], duration=1440, **all_day)
     subscribe(hike, hike.key, "ann@example.org")
-    bens_key = respond(hike, "Ben", {"day": "saturday", **all_day})
+    bens_key = answer(hike, "Ben", {"day": "saturday", **all_day})
     ben = subscribe(hike, bens_key, "ben@example.org")
     saturday = {"start": "2030-01-12T00:00:00+01:00", "end": "2030-01-13T00:00:00+01:00"}
     api_request("PUT", f"{hike.path}/slot", saturday | series, hike.key)
@@ -511,10 +511,10 @@ def test_new_time_zone_of_an_all_day_meeting_sends_nothing(
 
 @pytest.mark.parametrize("is_deleted", [False, True])
 def test_email_about_a_reopened_series_links_to_the_poll_unless_that_is_deleted_by_then(
-    api_request, create_event, respond, subscribe, schedule, receive_emails, *, is_deleted
+    api_request, create_event, answer, subscribe, schedule, receive_emails, *, is_deleted
 ):
     choir = create_event(**CHOIR)
-    ben = subscribe(choir, respond(choir, "Ben", EVENING), "ben@example.org")
+    ben = subscribe(choir, answer(choir, "Ben", EVENING), "ben@example.org")
     schedule(choir, SERIES)
     receive_emails()
 
@@ -529,10 +529,10 @@ def test_email_about_a_reopened_series_links_to_the_poll_unless_that_is_deleted_
 
 
 def test_retried_email_about_a_decline_says_nothing_of_a_later_reopening(
-    api_request, create_event, respond, subscribe, schedule, receive_emails, *, mail_server
+    api_request, create_event, answer, subscribe, schedule, receive_emails, *, mail_server
 ):
     choir = create_event(**CHOIR)
-    bens_key = respond(choir, "Ben", EVENING)
+    bens_key = answer(choir, "Ben", EVENING)
     subscribe(choir, bens_key, "ben@example.org")
     schedule(choir, SERIES)
     receive_emails()

@@ -30,7 +30,7 @@ STORED = (
     [
         ("a@b.org", NotificationKey(NotificationKind.INVITATION, "a@b.org")),
         ("gAAAA-x=", NotificationKey(NotificationKind.OPT_IN, "gAAAA-x=")),
-        ("a@b.org 3", NotificationKey(NotificationKind.RESPONSE_COUNT, "a@b.org", "3")),
+        ("a@b.org 3", NotificationKey(NotificationKind.ANSWER_COUNT, "a@b.org", "3")),
         ("a@b.org -Ben B", NotificationKey(NotificationKind.WITHDRAWAL, "a@b.org", "Ben B")),
         ("a@b.org --", NotificationKey(NotificationKind.WITHDRAWAL, "a@b.org", "-")),
         ("a@b.org -", NotificationKey(NotificationKind.ABSENCES, "a@b.org")),

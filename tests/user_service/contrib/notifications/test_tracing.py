@@ -106,10 +106,10 @@ def test_attendees_of_a_page_booking_who_declined_or_unsubscribed(book: Any, rec
 
 
 @pytest.mark.quick
-def test_guest_of_a_poll_waits_for_a_time_and_leaves_no_address(lunch: Any, respond: Any) -> None:
+def test_guest_of_a_poll_waits_for_a_time_and_leaves_no_address(lunch: Any, answer: Any) -> None:
     event_id = lunch.path.removeprefix("/events/")
-    respond(lunch, "Cleo")
-    subscriptions.subscribe(event_id, Subscription(EVE, hash_key(respond(lunch, "Eve")), 0, "de"))
+    answer(lunch, "Cleo")
+    subscriptions.subscribe(event_id, Subscription(EVE, hash_key(answer(lunch, "Eve")), 0, "de"))
     assert get_statuses(event_id) == {EVE: "waiting"}
 
     subscriptions.unsubscribe(event_id, EVE)

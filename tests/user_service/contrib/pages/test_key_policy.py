@@ -17,7 +17,7 @@ NOW = datetime(2030, 1, 1, tzinfo=UTC)
 def test_key_that_an_answer_loses_ends_unless_it_is_the_organizers(key, ended):
     poll = Poll(timezone="UTC", start=36, end=48, weekdays=(0,))
     event = Event(id="id", created_at=NOW, key_digest=key_digests.of_key("organizer"), title="Lunch", origin=poll)
-    old = Participant(name="Dora", key_digest=key_digests.of_key(key), responded_at=NOW)
+    old = Participant(name="Dora", key_digest=key_digests.of_key(key), answered_at=NOW)
     new = replace(old, key_digest=key_digests.generate_unmatched())
 
     assert get_ended_key(event, old, new, Credentials(key)) == ended

@@ -35,7 +35,7 @@ def get_feed_bookings(email: str, secret: str) -> list[EventAggregate]:
     bookings = []
     for aggregate in event_store.get_many(list(event_ids)):
         event = aggregate.event_for_user(user.email, user.id)
-        if event and event.slot and not event.rules.takes_responses:
+        if event and event.slot and not event.rules.takes_answers:
             bookings.append(aggregate.with_event(event))
     return bookings
 

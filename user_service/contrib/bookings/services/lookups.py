@@ -64,7 +64,7 @@ def get_booking_to_ignore(caller: Caller, booking_id: str) -> EventAggregate:
         event_id = to_event_id(booking_id).lower()
         with suppress(UnknownEvent):
             aggregate = event_store.get(event_id)
-            if not aggregate.event.rules.takes_responses:
+            if not aggregate.event.rules.takes_answers:
                 return aggregate
         # Reporting a cancellation needs no scope either, because the event's page shows it to anyone with the id.
         if event_store.get_canceled_meeting(event_id):

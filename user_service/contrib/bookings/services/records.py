@@ -96,7 +96,7 @@ def build_participants(
     ids_by_email: Mapping[str, str], dates: Sequence[date], existing: Mapping[str, Participant], now: datetime
 ) -> dict[str, Participant]:
     """Return a participant for each attendee. In an API booking, their name is their email."""
-    blank = Participant(name="", key_digest=key_digests.NO_KEY, responded_at=now)
+    blank = Participant(name="", key_digest=key_digests.NO_KEY, answered_at=now)
     hours = {day.isoformat(): week.ALL_DAY for day in dates}
     participants = {}
     for email, user_id in ids_by_email.items():

@@ -9,41 +9,41 @@ from common.domain import week
 from user_service.contrib.meetings.models import (
     CURRENT_HOURS,
     Answer,
+    AnswerInput,
+    AnswerInterval,
     Hours,
     LocalHours,
     Marks,
     Owner,
     Participant,
     Poll,
-    ResponseInput,
-    ResponseInterval,
     Week,
 )
 from user_service.models import User
 
 
-def build_answer(poll: Poll, existing: Participant | None, response: ResponseInput, user: User | None) -> Answer:
+def build_answer(poll: Poll, existing: Participant | None, answer_input: AnswerInput, user: User | None) -> Answer:
     """Return the week of `user`, or else marks, which have the owner of the answer that they replace."""
     current = LocalHours(poll.hours, poll.timezone)
-    seen = LocalHours(response.shown_hours, response.shown_timezone) if response.shown_hours else current
+    seen = LocalHours(answer_input.shown_hours, answer_input.shown_timezone) if answer_input.shown_hours else current
     if user:
         # A user's seen hours replace the previous ones, and are never merged with them: the organizer may have saved
         # the previous answer in order to see more of the user's availability.
         return Week(owner=Owner(user.id, user.email), seen=seen)
 
-    if response.shown_hours and existing:  # whoever marks hours has also seen those of their previous answer
+    if answer_input.shown_hours and existing:  # whoever marks hours has also seen those of their previous answer
         previous = existing.resolve_seen_hours(poll)
         if previous.timezone == seen.timezone:
             seen = LocalHours(_merge_hours(previous.hours, seen.hours), seen.timezone)
-    if response.intervals is None:
-        hours, if_needed = response.hours, response.if_needed
+    if answer_input.intervals is None:
+        hours, if_needed = answer_input.hours, answer_input.if_needed
     else:
-        hours, if_needed = _intervals_to_hours(poll, response.intervals)
+        hours, if_needed = _intervals_to_hours(poll, answer_input.intervals)
     return Marks(
         owner=existing.owner if existing else None,
         hours=hours,
         if_needed=if_needed,
-        timezone=response.timezone or poll.timezone,
+        timezone=answer_input.timezone or poll.timezone,
         seen=CURRENT_HOURS if seen == current else seen,
     )
 
@@ -52,7 +52,7 @@ def _merge_hours(first: Hours, second: Hours) -> Hours:
     return {day: first.get(day, 0) | second.get(day, 0) for day in {**first, **second}}
 
 
-def _intervals_to_hours(poll: Poll, intervals: Sequence[ResponseInterval]) -> tuple[Hours, Hours]:
+def _intervals_to_hours(poll: Poll, intervals: Sequence[AnswerInterval]) -> tuple[Hours, Hours]:
     """Return all hours of these intervals, and those that are only possible if needed. Overlaps are merged."""
     hours: dict[str, int] = {}
     if_needed: dict[str, int] = {}
@@ -66,7 +66,7 @@ def _intervals_to_hours(poll: Poll, intervals: Sequence[ResponseInterval]) -> tu
     return hours, if_needed
 
 
-def _validate_interval(poll: Poll, interval: ResponseInterval, index: int) -> None:
+def _validate_interval(poll: Poll, interval: AnswerInterval, index: int) -> None:
     """Raise ValidationError unless the interval has the event's kind of day, and a date that the event can have."""
     if not isinstance(interval.day, date):
         if poll.dates:

@@ -22,6 +22,7 @@ from user_service.contrib.meetings.formatting import format_next_meeting
 from user_service.contrib.meetings.identifiers import choose_unique_name, generate_key, normalize_name
 from user_service.contrib.meetings.models import (
     MAX_PARTICIPANTS,
+    AnswerInput,
     Event,
     EventAggregate,
     EventState,
@@ -29,7 +30,6 @@ from user_service.contrib.meetings.models import (
     Owner,
     Participant,
     Poll,
-    ResponseInput,
     change_rules,
 )
 from user_service.contrib.meetings.models.attendance import add_meeting_hours
@@ -44,15 +44,15 @@ from user_service.contrib.meetings.services.ownership import (
     Holder,
     change_answer,
     check_can_own,
+    get_answering_user,
     get_marking_user,
-    get_responding_user,
-    get_user_without_response,
+    get_user_without_answer,
     give_to_holder,
 )
 from user_service.contrib.meetings.services.validation import SERIES_NOT_CHECKED_MESSAGE, build_field_error
 
 
-class SavedResponse(NamedTuple):
+class SavedAnswer(NamedTuple):
     """The result of saving a response. `key` is that of a new participant, unless they got that of the request."""
 
     event: Event
@@ -61,7 +61,7 @@ class SavedResponse(NamedTuple):
     key: str | None
 
 
-def save_response(event_id: str, name: str, response: ResponseInput, credentials: Credentials) -> SavedResponse:
+def save_answer(event_id: str, name: str, answer_input: AnswerInput, credentials: Credentials) -> SavedAnswer:
     """Create or replace the response under this name.
 
     Raises:
@@ -70,7 +70,7 @@ def save_response(event_id: str, name: str, response: ResponseInput, credentials
         EventClosed: The event accepts no more responses.
         TooManyParticipants: The event is full.
         ValidationError: An interval does not fit the days of the event.
-        UnknownUser, PermissionDenied: See `get_responding_user`, `get_marking_user` and `is_locked`.
+        UnknownUser, PermissionDenied: See `get_answering_user`, `get_marking_user` and `is_locked`.
         Conflict: See `check_can_own`.
         NotFree: The response has `if_free`, and the participant is not free at the scheduled time.
         PreconditionFailed, Throttled: See `Credentials`.
@@ -82,24 +82,24 @@ def save_response(event_id: str, name: str, response: ResponseInput, credentials
             raise NameTaken(participant.name)
         return participant
 
-    return _save(event_id, name, response, credentials, get_existing)
+    return _save(event_id, name, answer_input, credentials, get_existing)
 
 
-def save_edited_response(
+def save_edited_answer(
     event_id: str,
     name: str,
-    response: ResponseInput | None,
+    answer_input: AnswerInput | None,
     credentials: Credentials,
     previous_name: str = "",
     holder: Holder = NEW_KEY,
-) -> SavedResponse:
-    """Save an edited response, possibly under a new name. Without `response`, only rename the participant.
+) -> SavedAnswer:
+    """Save an edited response, possibly under a new name. Without `answer_input`, only rename the participant.
 
     `previous_name` identifies the participant: it is the name that the form showed, if any. Visitors edit their own
     response, and the organizer can edit a guest's. The same form can be submitted again, also from another tab, and
     never overwrites a different participant who has `name`.
 
-    Raises the same errors as `save_response`, and UnknownParticipant if there is nobody to rename.
+    Raises the same errors as `save_answer`, and UnknownParticipant if there is nobody to rename.
     """
 
     def get_existing(aggregate: EventAggregate) -> Participant | None:
@@ -113,16 +113,16 @@ def save_edited_response(
             raise NameTaken(namesake.name)
         return namesake
 
-    return _save(event_id, name, response, credentials, get_existing, holder)
+    return _save(event_id, name, answer_input, credentials, get_existing, holder)
 
 
 def add_participant(
-    event_id: str, name: str, response: ResponseInput | None, credentials: Credentials, form_id: str = ""
-) -> SavedResponse:
+    event_id: str, name: str, answer_input: AnswerInput | None, credentials: Credentials, form_id: str = ""
+) -> SavedAnswer:
     """Save the organizer's response for someone else, who has no key until `renew_participant_key` issues one.
 
     Only the form with this `form_id` can replace that response, by being submitted again. Without an id, nothing can.
-    Raises the same errors as `save_edited_response`.
+    Raises the same errors as `save_edited_answer`.
     """
     key_digest = key_digests.of_form("added", f"{form_id or generate_key()} {normalize_name(name)}")
 
@@ -133,50 +133,51 @@ def add_participant(
             raise NameTaken(namesake.name)
         return namesake
 
-    return _save(event_id, name, response, credentials, get_existing, Holder(key_digest=key_digest))
+    return _save(event_id, name, answer_input, credentials, get_existing, Holder(key_digest=key_digest))
 
 
 def attend_as_organizer(event_id: str, credentials: Credentials) -> None:
     """Give a logged-in organizer who has not responded a response with only the hours of the poll's meetings.
 
     Those at which she has another meeting are not reserved. Raises NotFree if that is all of them, and the
-    errors of `save_edited_response`.
+    errors of `save_edited_answer`.
     """
     aggregate = store.get(event_id)
-    event, user = aggregate.event, get_user_without_response(aggregate, credentials.caller)
+    event, user = aggregate.event, get_user_without_answer(aggregate, credentials.caller)
     credentials.check_organizer(event)
     meetings = event.upcoming_meetings(timezone.now())
     if not (user and event.poll and meetings) or credentials.get_own_participant(aggregate):
         return
     name = choose_unique_name(user.name, [*aggregate.participants, *aggregate.absent_participants])
-    response = ResponseInput(hours=add_meeting_hours({}, event, meetings, event.timezone), timezone=event.timezone)
+    answer_input = AnswerInput(hours=add_meeting_hours({}, event, meetings, event.timezone), timezone=event.timezone)
     marks = Marks(owner=Owner(user.id, user.email))
-    visitor = Participant(name=name, key_digest=key_digests.NO_KEY, responded_at=timezone.now(), answer=marks)
+    visitor = Participant(name=name, key_digest=key_digests.NO_KEY, answered_at=timezone.now(), answer=marks)
     busy = get_double_bookings(event, {name: visitor}, {name: change_rules.compute_gains(meetings)}, sees_all=True)
     if len(busy.get(name, ())) == len(meetings):
         raise NotFree(f"{name} has another meeting at this time.", people=[name])
-    save_edited_response(event_id, name, response, credentials, holder=Holder(user))
+    save_edited_answer(event_id, name, answer_input, credentials, holder=Holder(user))
 
 
-def accepts_responses(event: Event, credentials: Credentials, now: datetime) -> bool:
+def accepts_answers(event: Event, credentials: Credentials, now: datetime) -> bool:
     """Return whether the event is an open poll. The organizer can always change responses, except in a booking."""
-    return event.rules.takes_responses and (event.state(now) is EventState.OPEN or credentials.is_organizer(event))
+    return event.rules.takes_answers and (event.state(now) is EventState.OPEN or credentials.is_organizer(event))
 
 
 def _save(
     event_id: str,
     name: str,
-    response: ResponseInput | None,
+    answer_input: AnswerInput | None,
     credentials: Credentials,
     get_existing: Callable[[EventAggregate], Participant | None],
     holder: Holder = NEW_KEY,
-) -> SavedResponse:
-    """Update the participant that `get_existing` returns, or create one. Without `response`, only rename them."""
+) -> SavedAnswer:
+    """Update the participant that `get_existing` returns, or create one. Without `answer_input`, only rename them."""
     credentials.check_rate_limit(RateLimit.UPDATE)
     now, random_key = timezone.now(), generate_key()
-    week_user = get_responding_user(response.email, credentials) if response and response.email else None
-    owner = get_marking_user(response.owner_email, credentials.caller) if response and response.owner_email else None
-    if_free = bool(response and response.if_free)
+    week_user = get_answering_user(answer_input.email, credentials) if answer_input and answer_input.email else None
+    owner_email = answer_input.owner_email if answer_input else None
+    owner = get_marking_user(owner_email, credentials.caller) if owner_email else None
+    if_free = bool(answer_input and answer_input.if_free)
     count_once = cache(partial(credentials.check_rate_limit, RateLimit.CREATE))  # `edit` may be retried
 
     def edit(aggregate: EventAggregate) -> EventAggregate:
@@ -185,7 +186,7 @@ def _save(
         poll = _get_open_poll(aggregate.event, credentials, now)
         if owner:
             check_can_own(aggregate, existing, owner)
-        answer = build_answer(poll, existing, response, week_user) if response else None
+        answer = build_answer(poll, existing, answer_input, week_user) if answer_input else None
         if existing:
             participant = change_answer(aggregate, existing, answer, holder, credentials)
         elif answer is None:
@@ -195,7 +196,7 @@ def _save(
         else:
             count_once()
             participant = Participant(
-                name=name, key_digest=key_digests.of_key(random_key), responded_at=now, answer=answer
+                name=name, key_digest=key_digests.of_key(random_key), answered_at=now, answer=answer
             )
             participant = give_to_holder(aggregate.event, participant, Holder(owner) if owner else holder, credentials)
             participant = _with_former_subscription(aggregate, participant)
@@ -206,7 +207,7 @@ def _save(
         return _put_participant(aggregate, existing, participant, replaced, now)
 
     if if_free:
-        old, new = change_meeting(event_id, edit, IfBusy.REJECT, get_gains=_get_response_gains)
+        old, new = change_meeting(event_id, edit, IfBusy.REJECT, get_gains=_get_answer_gains)
     else:
         old, new = update_and_reserve(event_id, edit, credentials)
 
@@ -215,7 +216,7 @@ def _save(
         store.add_user_poll(saved.owner.id, new.event)
     is_created = len(new.participants) > len(old.participants)
     new_key = random_key if saved.key_digest == key_digests.of_key(random_key) else None
-    return SavedResponse(new.event, saved, is_created, new_key)
+    return SavedAnswer(new.event, saved, is_created, new_key)
 
 
 def _get_edited_participant(
@@ -244,7 +245,7 @@ def _check_precondition(
 
 def _get_open_poll(event: Event, credentials: Credentials, now: datetime) -> Poll:
     """Raise EventClosed unless the event accepts responses."""
-    if event.poll and accepts_responses(event, credentials, now):
+    if event.poll and accepts_answers(event, credentials, now):
         return event.poll
     if event.slot:
         message = gettext("A time was scheduled meanwhile. Your answer was not saved.")
@@ -292,7 +293,7 @@ def _put_participant(
     if existing and stored_name != new_name:
         participant = replace(participant, former_name=stored_name)
     if participant != existing:  # repeating an answer keeps its timestamp
-        participant = replace(participant, responded_at=now.replace(microsecond=0))
+        participant = replace(participant, answered_at=now.replace(microsecond=0))
 
     declined = None if existing else aggregate.absent_participants.get(normalize_name(participant.name))
     was_required = declined.was_required if declined else stored_name in aggregate.event.required_names
@@ -305,7 +306,7 @@ def _put_participant(
     return replace(remaining, event=event, participants={**remaining.participants, new_name: participant})
 
 
-def _get_response_gains(old: EventAggregate, new: EventAggregate, now: datetime) -> Gains:
+def _get_answer_gains(old: EventAggregate, new: EventAggregate, now: datetime) -> Gains:
     """Check a new or changed response for the whole meeting, because it says anew when the participant is free."""
     changed = {name: other for name, other in new.participants.items() if old.participants.get(name) != other}
     return change_rules.get_gains(None, replace(new, participants=changed), now)

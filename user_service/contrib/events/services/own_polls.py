@@ -12,7 +12,7 @@ def get_own_poll_ids(user: User, limit: int) -> list[str]:
     return [event_id for event_id in event_ids if event_id in current_ids]
 
 
-def get_own_responses(user: User) -> list[tuple[Event, Participant]]:
+def get_own_answers(user: User) -> list[tuple[Event, Participant]]:
     """Return the responses that the user owns, the newest poll first. Sharing rules do not apply to them."""
     event_ids = store.get_user_poll_ids(user.id) if user.id else []
     current_ids = store.find_containing(event_ids, [user.email])

@@ -175,7 +175,7 @@ def _build_with_schedule(
     credentials.check_can_change(aggregate)
     if event.slot is None and not event.rules.can_reopen:
         raise Conflict("A booking cannot be reopened. Delete the event to cancel it.")
-    if event.slot and not event.rules.takes_responses:
+    if event.slot and not event.rules.takes_answers:
         return build_rescheduled_booking(aggregate, event.slot, event.series, credentials.caller, without)
     validate_series(event)
     return change_rules.reschedule(aggregate, event, timezone.now())

@@ -14,11 +14,11 @@ from common.api.validators import validate_path_param
 from user_service.contrib.events.authentication import get_credentials
 from user_service.contrib.events.serializers import examples
 from user_service.contrib.events.serializers.participants import (
+    AnswerInputSerializer,
     ParticipantKeySerializer,
     ParticipantSerializer,
-    ResponseInputSerializer,
 )
-from user_service.contrib.events.services.answering import accepts_responses, save_edited_response, save_response
+from user_service.contrib.events.services.answering import accepts_answers, save_answer, save_edited_answer
 from user_service.contrib.events.services.participants import get_participant, remove_participant, renew_participant_key
 from user_service.contrib.events.views.base import EVENT_ID_PARAMETER, EventBaseView, OrganizerView
 from user_service.contrib.meetings import store
@@ -39,17 +39,17 @@ class ParticipantView(EventBaseView):
     """Read, save and delete the answer of one participant."""
 
     name = "Person"
-    serializer_class = ResponseInputSerializer
+    serializer_class = AnswerInputSerializer
     related_links = {"Replace the key": "key"}
     missing_error = UnknownParticipant
     missing_credential = "KEY"
 
     def get_example(self) -> Mapping[str, Any]:
-        return examples.build_response(store.get(self.kwargs["event_id"]).event.as_poll)
+        return examples.build_answer(store.get(self.kwargs["event_id"]).event.as_poll)
 
     def check_can_submit(self, request: Request, *args: Any, **kwargs: Any) -> None:
         event = store.get(kwargs["event_id"]).event
-        if request.method == "PUT" and not accepts_responses(event, get_credentials(request), timezone.now()):
+        if request.method == "PUT" and not accepts_answers(event, get_credentials(request), timezone.now()):
             raise EventClosed
 
     @extend_schema(operation_id="read_answer", responses=ParticipantSerializer)
@@ -81,14 +81,14 @@ class ParticipantView(EventBaseView):
                 return {}
             return {"timezone": participant.answer.timezone} if participant.is_user else {}
 
-        values = ResponseInputSerializer.parse(request.data, get_current=get_current)
+        values = AnswerInputSerializer.parse(request.data, get_current=get_current)
         name = validate_path_param("name", NewNameField(), name)
         if new_name := values.get("name"):
             is_rename_only = values.keys() == {"name"}
-            response = None if is_rename_only else ResponseInputSerializer.shared().create(values)
-            saved = save_edited_response(event_id, new_name, response, credentials, previous_name=name)
+            answer_input = None if is_rename_only else AnswerInputSerializer.shared().create(values)
+            saved = save_edited_answer(event_id, new_name, answer_input, credentials, previous_name=name)
         else:
-            saved = save_response(event_id, name, ResponseInputSerializer.shared().create(values), credentials)
+            saved = save_answer(event_id, name, AnswerInputSerializer.shared().create(values), credentials)
         data = ParticipantSerializer.serialize(saved.participant, event=saved.event, key=saved.key)
         status = HTTPStatus.CREATED if saved.created else HTTPStatus.OK
         return Response(data, status=status, headers={"ETag": saved.participant.etag})

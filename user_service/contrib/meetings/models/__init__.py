@@ -21,10 +21,10 @@ from user_service.contrib.meetings.models.event import (
     compute_expiry,
 )
 from user_service.contrib.meetings.models.inputs import (
+    AnswerInput,
+    AnswerInterval,
     EventChanges,
     EventInput,
-    ResponseInput,
-    ResponseInterval,
     apply_changes,
     get_changed_fields,
 )
@@ -55,6 +55,8 @@ __all__ = [
     "RETENTION",
     "WEEKDAY_EVENT_RETENTION",
     "Answer",
+    "AnswerInput",
+    "AnswerInterval",
     "ApiBooking",
     "CanceledMeeting",
     "Event",
@@ -77,8 +79,6 @@ __all__ = [
     "Recurrence",
     "Reservation",
     "ReservationState",
-    "ResponseInput",
-    "ResponseInterval",
     "Series",
     "Shift",
     "Slot",

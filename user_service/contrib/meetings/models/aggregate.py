@@ -195,7 +195,7 @@ class EventAggregate:
         """
         new = self.with_past_schedule(previous, now)
         has_other_names = new.participants.keys() != previous.participants.keys()
-        attendees_changed = has_other_names and not new.event.rules.takes_responses
+        attendees_changed = has_other_names and not new.event.rules.takes_answers
         previous_slot = previous.event.slot and previous.event.localize_slot(previous.event.slot, new.event.timezone)
         if new.event.slot == previous_slot and not attendees_changed:
             return new
@@ -233,12 +233,12 @@ class EventAggregate:
 
     def event_for_user(self, email: str, user_id: str) -> Event | None:
         """Return the event with only the meetings that this user attends, or None if they own no response."""
-        missed_by_response = [
+        missed_by_answer = [
             compute_missed_dates(self.event, participant)
             for participant in self.participants.values()
             if participant.is_owned_by(email, user_id)
         ]
-        return self.event.without_meetings(set.intersection(*missed_by_response)) if missed_by_response else None
+        return self.event.without_meetings(set.intersection(*missed_by_answer)) if missed_by_answer else None
 
     def left_out_for_owner(self, participant: Participant) -> dict[date, Slot]:
         """Like `compute_left_out`, but without the meetings that the same user attends through another answer."""

@@ -142,7 +142,7 @@ class Event:
         scheduled_user_ids: The users who were participants when the time was scheduled.
         subscribers: Maps the email addresses of organizers, or of the invitees of a booking, to the language in which
             they get notifications.
-        response_thresholds: Maps email addresses to the number of responses at which they are notified.
+        answer_thresholds: Maps email addresses to the number of responses at which they are notified.
         creator_id: The user whose token created the event.
         withdrawn_names: The display names of the participants who declined the meeting, that is, who removed their
             response after the event was scheduled.
@@ -168,7 +168,7 @@ class Event:
     series: Series | None = None
     scheduled_user_ids: tuple[str, ...] = ()
     subscribers: Mapping[str, str] = field(default_factory=dict)
-    response_thresholds: Mapping[str, int] = field(default_factory=dict)
+    answer_thresholds: Mapping[str, int] = field(default_factory=dict)
     creator_id: str | None = None
     withdrawn_names: tuple[str, ...] = ()
     past_schedules: tuple[PastSchedule, ...] = ()

@@ -72,7 +72,7 @@ def _split(values: Mapping[str, Any]) -> tuple[dict[str, Any], dict[str, Any]]:
     return shared, {name: value for name, value in values.items() if name not in shared}
 
 
-class ResponseInterval(NamedTuple):
+class AnswerInterval(NamedTuple):
     """Quarters of a date, or of a named weekday, in which a guest is available."""
 
     day: date | str
@@ -82,7 +82,7 @@ class ResponseInterval(NamedTuple):
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class ResponseInput:
+class AnswerInput:
     """A validated response. It has one of `email`, `intervals` and `hours`.
 
     Attributes:
@@ -96,7 +96,7 @@ class ResponseInput:
     """
 
     email: str = ""
-    intervals: Sequence[ResponseInterval] | None = None
+    intervals: Sequence[AnswerInterval] | None = None
     owner_email: str = ""
     hours: Hours = field(default_factory=dict)
     if_needed: Hours = field(default_factory=dict)

@@ -20,7 +20,7 @@ class Rules:
     """How a kind of event behaves. Branch on one of these rules, and on the kind only for its fields or its wording.
 
     Attributes:
-        takes_responses: Participants add themselves, and share only the hours that they were asked about. Otherwise
+        takes_answers: Participants add themselves, and share only the hours that they were asked about. Otherwise
             they are booked by someone who may see their availability, and are the event's only reason to exist.
         needs_everyone: A change needs all participants. Otherwise, required participants or a quorum may be enough.
         can_reopen: The event can be without a scheduled time.
@@ -30,7 +30,7 @@ class Rules:
         introduces_attendees: Participants may learn each other's emails, and the title may be made of their names.
     """
 
-    takes_responses: bool
+    takes_answers: bool
     needs_everyone: bool
     can_reopen: bool
     has_page: bool
@@ -64,7 +64,7 @@ class Poll(_Origin):
     """
 
     rules: ClassVar[Rules] = Rules(
-        takes_responses=True,
+        takes_answers=True,
         needs_everyone=False,
         can_reopen=True,
         has_page=True,
@@ -145,7 +145,7 @@ class PageBooking(_Origin):
     """
 
     rules: ClassVar[Rules] = Rules(
-        takes_responses=False,
+        takes_answers=False,
         needs_everyone=True,
         can_reopen=False,
         has_page=True,
@@ -193,7 +193,7 @@ class ApiBooking(_Origin):
     """
 
     rules: ClassVar[Rules] = Rules(
-        takes_responses=False,
+        takes_answers=False,
         needs_everyone=True,
         can_reopen=False,
         has_page=False,

@@ -35,7 +35,7 @@ _STORED_KEYS = (
 _ATTRIBUTES = {
     "name": "name",
     "key": "key_digest",
-    "answered_at": "responded_at",
+    "answered_at": "answered_at",
     "former_name": "former_name",
     "mailbox": "notification_email",
     "language": "language",
@@ -70,7 +70,7 @@ class Participant:
 
     name: str
     key_digest: KeyDigest
-    responded_at: datetime
+    answered_at: datetime
     answer: Answer = field(default_factory=Marks)
     former_name: str = ""
     notification_email: str = ""
@@ -97,7 +97,7 @@ class Participant:
         data = orjson.loads(raw)
         values = {attribute: data.pop(key) for key, attribute in _ATTRIBUTES.items() if key in data}
         values["answer"] = pop_answer(data)
-        values["responded_at"] = datetime.fromisoformat(values["responded_at"])
+        values["answered_at"] = datetime.fromisoformat(values["answered_at"])
         values["absences"] = tuple(map(date.fromisoformat, values.get("absences", ())))
         values["unreserved"] = tuple(map(tuple, values.get("unreserved", ())))
         values["declined_slots"] = tuple(map(tuple, values.get("declined_slots", ())))
@@ -169,5 +169,5 @@ class Participant:
 
     @property
     def etag(self) -> str:
-        response = replace(self, unreserved=())  # scheduling does not change the response
-        return f'"{hashlib.blake2b(response.encode(), digest_size=8).hexdigest()}"'
+        without_schedule = replace(self, unreserved=())  # scheduling does not change the response
+        return f'"{hashlib.blake2b(without_schedule.encode(), digest_size=8).hexdigest()}"'

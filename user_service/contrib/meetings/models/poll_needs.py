@@ -136,7 +136,7 @@ def with_unreserved_time(old: Event, new: EventAggregate, gains: Gains, busy: Co
 
     Time that was not reserved, nor checked now, stays so.
     """
-    if not new.event.rules.takes_responses:
+    if not new.event.rules.takes_answers:
         return new
     checked_names = {new.resolve_name(name): name for name in gains}
     is_rescheduled = old.meetings != new.event.meetings

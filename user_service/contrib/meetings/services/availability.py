@@ -75,7 +75,7 @@ def get_gain_conflicts(
     def get_visible_slots(user: Availability) -> Sequence[Slot]:
         if event.is_all_day:
             return [event.localize_slot(slot, user.timezone) for slot in meetings]
-        if not event.rules.takes_responses:
+        if not event.rules.takes_answers:
             return buffered
         return get_seen_intervals(event, by_email[user.email], *_get_span(buffered), now)
 
@@ -92,7 +92,7 @@ def get_gain_conflicts(
     other_meetings = get_other_meetings(event, with_hours, *_get_span(buffered))
 
     conflicts = {}
-    earliest = 0 if event.rules.takes_responses else to_epoch_minutes(now)
+    earliest = 0 if event.rules.takes_answers else to_epoch_minutes(now)
     for name, participant in yield_often(participants.items()):
         own_gains = gains[name]
         if participant:

@@ -151,7 +151,7 @@ def _build_not_free_error(aggregate: EventAggregate, conflicts: Conflicts, **ext
         extra["absences"] = {name: [dates[slot] for slot in slots] for name, slots in conflicts.items()}
     notes = explain_unread_time(aggregate, conflicts)
     sentences = [_format_not_free(aggregate, names), *notes]
-    if event.rules.takes_responses and all(map(aggregate.get_participant, names)):
+    if event.rules.takes_answers and all(map(aggregate.get_participant, names)):
         sentences.append('To go ahead anyway, send "if_free": false.')
     error = NotFree(" ".join(sentences), people=names, **extra)
     error.has_unread_time = bool(notes)

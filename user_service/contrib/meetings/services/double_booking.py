@@ -22,10 +22,10 @@ def update_and_reserve(event_id: str, edit: Edit, credentials: Credentials) -> U
         return old if old.event.slot else new
 
     def edit_scheduled(old: EventAggregate) -> EventAggregate:
-        responses = [_get_owner_and_hours(participant) for participant in old.participants.values()]
+        answers = [_get_owner_and_hours(participant) for participant in old.participants.values()]
 
         def check_again(participant: Participant) -> Participant:
-            is_changed = participant.unreserved and _get_owner_and_hours(participant) not in responses
+            is_changed = participant.unreserved and _get_owner_and_hours(participant) not in answers
             return replace(participant, unreserved=()) if is_changed else participant
 
         return edit(old).map_participants(check_again)

@@ -38,7 +38,7 @@ class Holder(NamedTuple):
 NEW_KEY = Holder()
 
 
-def get_responding_user(email: str, credentials: Credentials) -> User:
+def get_answering_user(email: str, credentials: Credentials) -> User:
     """Return the user whose availability is to be used as a response.
 
     Raises:
@@ -89,7 +89,7 @@ def _has_answer(aggregate: EventAggregate, user: User) -> bool:
     return any(other.is_owned_by(user.email, user.id) for other in aggregate.participants.values())
 
 
-def get_user_without_response(aggregate: EventAggregate, caller: Caller | None) -> User | None:
+def get_user_without_answer(aggregate: EventAggregate, caller: Caller | None) -> User | None:
     """Return the logged-in user, unless they own a response. A page shows each person only one."""
     user = get_logged_in_user(caller)
     return None if user is None or _has_answer(aggregate, user) else user

@@ -200,7 +200,7 @@ def _with_returned(aggregate: EventAggregate, absent: Participant) -> EventAggre
 def _find_undo_conflicts(credentials: Credentials, old: EventAggregate, new: EventAggregate, gains: Gains) -> Conflicts:
     seen_gains = _filter_seen(new, gains, timezone.now())
     conflicts = get_gain_conflicts(old, {name: new.get_participant(name) for name in seen_gains}, seen_gains)
-    if new.event.rules.takes_responses:
+    if new.event.rules.takes_answers:
         for name, slots in find_double_bookings(credentials, old, new, gains).items():
             conflicts[name] = sorted({*conflicts.get(name, ()), *slots})
     return conflicts
@@ -211,7 +211,7 @@ def _get_visible_users(aggregate: EventAggregate, credentials: Credentials) -> l
     if not credentials.is_organizer(aggregate.event):
         own = credentials.get_own_participant(aggregate)
         return [participant for participant in users if participant is own]
-    if aggregate.event.rules.takes_responses:
+    if aggregate.event.rules.takes_answers:
         return users
     visible_emails = set()
     if caller and (caller.has_scope(Scope.FREEBUSY) or caller.has_scope(Scope.WRITE_USERS)):

@@ -227,7 +227,7 @@ def _get_organizer_ids(aggregate: EventAggregate) -> list[str]:
     if event.creator_id:
         return [event.creator_id]
     # With ACCESS=open, an API client can use the organizer's key to add any user to a poll.
-    if event.rules.takes_responses and settings.IS_OPEN:
+    if event.rules.takes_answers and settings.IS_OPEN:
         return []
     return [other.user_id for other in aggregate.user_participants if event.has_organizer_key(other)]
 
@@ -277,7 +277,7 @@ def _apply_change(
         title=title,
         origin=_update_origin(event, new_names, change),
         subscribers=_replace_keys(event.subscribers, change.emails),
-        response_thresholds=_replace_keys(event.response_thresholds, change.emails),
+        answer_thresholds=_replace_keys(event.answer_thresholds, change.emails),
         former_emails=tuple(
             former._replace(current_email=email)
             for former in event.former_emails

@@ -55,7 +55,7 @@ EVENT_KEYS = {
     "uid": "uid",
     "booking": "booking_id",
     "invited": "subscribers",
-    "waiting": "response_thresholds",
+    "waiting": "answer_thresholds",
     "creator": "creator_id",
     "left": "withdrawn_names",
     "earlier": "past_schedules",

@@ -141,7 +141,7 @@ def update_for_user_change(
             _save_shift(old)
             continue
         new, transactions = edit(old)
-        has_lost_attendees = not new.event.rules.takes_responses and len(new.participants) < len(old.participants)
+        has_lost_attendees = not new.event.rules.takes_answers and len(new.participants) < len(old.participants)
         is_abandoned = has_lost_attendees and not without_deleted_users(new).participants
         commands = []
         if is_abandoned:
@@ -239,7 +239,7 @@ def _build_update_commands(
     replaces_canceled_meeting = not old.is_saved and new.revision > 1  # see `_get_last_revision`
     if replaces_canceled_meeting:
         commands.append(command("DEL", keys.canceled_meeting(event_id)))
-    if _has_addressees(old) or _has_addressees(new) or new.event.response_thresholds:
+    if _has_addressees(old) or _has_addressees(new) or new.event.answer_thresholds:
         commands.append(_build_outbox_command(event_id, due_at=new.changed_at))
     return commands
 
@@ -268,7 +268,7 @@ def _get_addresses(aggregate: EventAggregate) -> set[str]:
     """Return the emails that an event stores without a user id."""
     event = aggregate.event
     declined = (participant.notification_email for participant in event.absent_records)
-    return {*aggregate.recipients, *declined, *event.response_thresholds, event.reply_to or ""}
+    return {*aggregate.recipients, *declined, *event.answer_thresholds, event.reply_to or ""}
 
 
 class _Attendance(NamedTuple):

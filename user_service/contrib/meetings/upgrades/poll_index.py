@@ -14,7 +14,7 @@ _OWNER_KEYS = ("user_id", "owner")  # of a stored participant
 logger = logging.getLogger(__name__)
 
 
-def index_responses(should_continue: Callable[[], bool], **kwargs: Any) -> None:
+def index_answers(should_continue: Callable[[], bool], **kwargs: Any) -> None:
     for page in store.iter_id_pages():
         if not should_continue():
             return
@@ -25,6 +25,6 @@ def index_responses(should_continue: Callable[[], bool], **kwargs: Any) -> None:
             except LookupError, TypeError, ValueError:  # one damaged record must not stop the others
                 logger.exception("Could not read %s.", identify_event_id(event_id))
                 continue
-            if aggregate and aggregate.event.rules.takes_responses:
+            if aggregate and aggregate.event.rules.takes_answers:
                 for owner in get_existing_owners(aggregate):
                     store.add_user_poll(owner.id, aggregate.event)

@@ -35,7 +35,7 @@ def with_reserved_users(old: EventAggregate, new: EventAggregate) -> EventAggreg
     Others are left alone, so that a meeting which an earlier release has scheduled sends no email by itself.
     A user who was deleted while the poll reserved nothing loses the subscription.
     """
-    if not (new.event.rules.takes_responses and new.event.slot):
+    if not (new.event.rules.takes_answers and new.event.slot):
         return new
     affected = {
         owner: participant
@@ -64,7 +64,7 @@ def get_recipient_timezone(aggregate: EventAggregate, email: str, accounts: Mapp
     account = (get_accounts(aggregate, [email]) if accounts is None else accounts).get(email)
     if account and account.has_timezone:
         return account.timezone
-    if not aggregate.event.rules.takes_responses:  # a booking has only a copy of the account's
+    if not aggregate.event.rules.takes_answers:  # a booking has only a copy of the account's
         return ""
     everyone = (*aggregate.participants.values(), *aggregate.absent_participants.values())
     own = chain(get_participants(aggregate, email).values(), (each for each in everyone if each.is_addressed_as(email)))

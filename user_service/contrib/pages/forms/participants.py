@@ -12,7 +12,7 @@ from common.exceptions import APIProblem
 from user_service.contrib.meetings.exceptions import NameTaken
 from user_service.contrib.meetings.models import Participant
 from user_service.contrib.pages.selection import Selection
-from user_service.contrib.pages.serializers import ResponseFormSerializer
+from user_service.contrib.pages.serializers import AnswerFormSerializer
 
 
 class NameTakenByUser(NameTaken):
@@ -41,7 +41,7 @@ class LoginEnded(APIProblem):
     default_detail = gettext_lazy("Your login has ended, so this isn’t saved yet. Log in again to save it.")
 
 
-class ResponseForm(SerializerForm):
+class AnswerForm(SerializerForm):
     """All fields of a response except the cells of the grid.
 
     The view reads these other inputs of the page directly:
@@ -80,14 +80,14 @@ class ResponseForm(SerializerForm):
         if not name and self.cleaned_data.get("week"):
             return  # the name defaults to that of the user
         data = {"name": name, "timezone": self.cleaned_data.get("timezone", "")}
-        self.cleaned_data.update(self.validate_with(ResponseFormSerializer, data))
+        self.cleaned_data.update(self.validate_with(AnswerFormSerializer, data))
 
 
 @dataclass(frozen=True, slots=True)
-class ResponseFormState:
+class AnswerFormState:
     """The form, the selection in its grid, the time zone of the grid, and the participant who is being edited."""
 
-    form: ResponseForm
+    form: AnswerForm
     selection: Selection
     tz: ZoneInfo
     participant: Participant | None

@@ -26,7 +26,7 @@ from user_service.contrib.notifications.services import subscriptions
 from user_service.contrib.pages.authentication import parse_personal_link
 from user_service.contrib.pages.context.summary import build_canceled_summary, build_summary
 from user_service.contrib.pages.local_times import get_page_timezone, get_schedule_timezone
-from user_service.contrib.pages.paths import event_path, response_path
+from user_service.contrib.pages.paths import answer_path, event_path
 
 # A path, followed by text that chat apps take for part of the link: punctuation, a no-break space, or the next word.
 _PATH_WITH_TRAILING_TEXT = re.compile(rf"(/event/[0-9a-z]{{{ID_LENGTH}}}(?:/[a-z]+)?)[^0-9a-z/].*", re.DOTALL)
@@ -38,7 +38,7 @@ class EventPageView(PageView):
     is_public = True
 
     def get_back_url(self) -> str:
-        return response_path(self.request, self.kwargs["event_id"]) if self.request.method == "POST" else ""
+        return answer_path(self.request, self.kwargs["event_id"]) if self.request.method == "POST" else ""
 
     def get_timezone(self, event: Event) -> ZoneInfo:
         """Return the time zone for a text about the event's meetings. The summary above that text names it."""
@@ -125,7 +125,7 @@ class ConfirmView(EventPageView):
             "title": confirmation.title,
             "summary": self.build_summary(event_store.get(self.kwargs["event_id"])),
             "confirmation": confirmation,
-            "cancel_url": confirmation.cancel_url or response_path(self.request, self.kwargs["event_id"]),
+            "cancel_url": confirmation.cancel_url or answer_path(self.request, self.kwargs["event_id"]),
             "submitted_fields": self.request.POST.lists(),
         }
         return render(self.request, "user_service/event_confirm.html", context)

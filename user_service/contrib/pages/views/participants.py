@@ -28,7 +28,7 @@ from user_service.contrib.meetings.services.rsvp import attend, set_absence, und
 from user_service.contrib.notifications.services import subscriptions
 from user_service.contrib.pages import authentication
 from user_service.contrib.pages.forms.schedule import parse_series_date
-from user_service.contrib.pages.grid import has_time_to_respond
+from user_service.contrib.pages.grid import has_time_to_answer
 from user_service.contrib.pages.key_policy import activate_key
 from user_service.contrib.pages.paths import event_path, series_date_path
 from user_service.contrib.pages.permissions import require_organizer
@@ -220,7 +220,7 @@ def _validate_personal_link(aggregate: EventAggregate, link: str, tz: ZoneInfo, 
         raise InvalidRequest(message)
     if not authentication.is_valid_key(aggregate, key):
         advice = gettext("Contact the organizer.")
-        if not aggregate.event.slot and has_time_to_respond(aggregate.event.get_poll(), tz, timezone.now()):
+        if not aggregate.event.slot and has_time_to_answer(aggregate.event.get_poll(), tz, timezone.now()):
             advice = gettext("If the poll lists your name, ask the organizer for a new link. Otherwise, answer again.")
         raise InvalidRequest(" ".join([gettext("This personal link no longer works."), advice]))
     return key

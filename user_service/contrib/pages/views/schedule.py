@@ -41,7 +41,7 @@ from user_service.contrib.pages.authentication import get_credentials
 from user_service.contrib.pages.context.schedule import format_conflicts, format_dropped_meetings
 from user_service.contrib.pages.context.schedule_fields import get_typed_fields
 from user_service.contrib.pages.forms.schedule import parse_schedule_form, parse_series_date
-from user_service.contrib.pages.grid import has_time_to_respond
+from user_service.contrib.pages.grid import has_time_to_answer
 from user_service.contrib.pages.local_times import get_page_timezone
 from user_service.contrib.pages.paths import event_path, series_date_path
 from user_service.contrib.pages.permissions import require_organizer
@@ -165,7 +165,7 @@ class ScheduleView(ConfirmView):
         else:
             title, confirm_label = gettext("Cancel the scheduled time?"), gettext("Cancel it")
             text = gettext("%(agreed)s will be removed from subscribed calendars, and people can answer again.")
-            if not has_time_to_respond(event.get_poll(), tz, timezone.now()):
+            if not has_time_to_answer(event.get_poll(), tz, timezone.now()):
                 text = gettext(
                     "%(agreed)s will be removed from subscribed calendars. People can’t answer, because the poll’s "
                     "deadline or its last day has passed. You can change both under “Edit poll”."

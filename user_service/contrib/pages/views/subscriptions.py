@@ -102,15 +102,15 @@ class SubscriptionView(ConfirmView):
 
         language = get_language_tag()
         if is_organizer:
-            response_count = _parse_response_count(self.request.POST.get("count") or "0")
+            answer_count = _parse_answer_count(self.request.POST.get("count") or "0")
             subscription = tokens.Subscription(
-                email=email, participant_digest="", response_count=response_count, language=language
+                email=email, participant_digest="", answer_count=answer_count, language=language
             )
         elif participant:
             subscription = tokens.Subscription(
                 email=email,
                 participant_digest=participant.key_digest,
-                response_count=0,
+                answer_count=0,
                 language=language,
                 participant_key=_get_participant_key(aggregate, credentials.key),
             )
@@ -156,7 +156,7 @@ def _get_participant_key(aggregate: EventAggregate, key: str | None) -> str:
     return key if key and Credentials(key=key).get_own_participant(aggregate) else ""
 
 
-def _parse_response_count(text: str) -> int:
+def _parse_answer_count(text: str) -> int:
     """Parse the number of responses at which the organizer gets an email. 0 means no such email."""
     try:
         count = int(text)

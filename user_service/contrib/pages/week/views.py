@@ -14,7 +14,7 @@ from common.web.views import PageView, render_cross_service_form, render_error_p
 from user_service import exceptions
 from user_service.access.models import Scope
 from user_service.access.permissions import get_caller
-from user_service.contrib.events.services.own_polls import get_own_responses
+from user_service.contrib.events.services.own_polls import get_own_answers
 from user_service.contrib.meetings.services.agenda import get_logged_in_user
 from user_service.contrib.pages.calendars.context import get_sync_notice
 from user_service.contrib.pages.paths import build_navigation_context, week_path
@@ -106,7 +106,7 @@ class WeekView(PageView):
             "rule_label": SHARING_RULE_LABELS.get(form["rule"].value(), "") if "rule" in form.fields else "",
             "next_url": get_next_url(self.request),
             "caller_email": caller.email,
-            "own_responses": get_own_responses(own_user) if own_user else [],
+            "own_answers": get_own_answers(own_user) if own_user else [],
             "sync_notice": get_sync_notice(email),
             **build_navigation_context(email),
         }

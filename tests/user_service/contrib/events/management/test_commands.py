@@ -45,8 +45,8 @@ def test_invalid_option_is_named() -> None:
     assert "duration: " in rejected.err
 
 
-def test_event_is_shown_with_its_participants(lunch: Any, respond: Any) -> None:
-    respond(lunch, "Ben")
+def test_event_is_shown_with_its_participants(lunch: Any, answer: Any) -> None:
+    answer(lunch, "Ben")
 
     shown = call_command("show_event", f"http://w2.test{lunch.path.replace('events', 'event')}")
 
@@ -85,9 +85,9 @@ def test_unknown_event_is_an_error() -> None:
     assert "There is no such poll or meeting." in shown.err
 
 
-def test_responses_saved_with_the_organizer_key_move_to_the_new_key(api_request: Any, lunch: Any, respond: Any) -> None:
+def test_answers_saved_with_the_organizer_key_move_to_the_new_key(api_request: Any, lunch: Any, answer: Any) -> None:
     open_browser(lunch.key).post(lunch.path.replace("events", "event"), {"name": "Ann", "timezone": "UTC"})
-    bens_key = respond(lunch, "Ben")
+    bens_key = answer(lunch, "Ben")
 
     call_command("show_event", lunch.path.rpartition("/")[2], "--new-key")
 

@@ -27,13 +27,13 @@ def _read_window(result: Any) -> tuple[str, str]:
 
 
 @pytest.fixture
-def create_event_with_guest(create_event: Any, respond: Any) -> Any:
+def create_event_with_guest(create_event: Any, answer: Any) -> Any:
     """Return a function that creates an event with a response by Ben."""
 
     def create_event_with_guest(**fields: Any) -> Any:
         event = create_event(**fields)
         monday = {"day": "monday", "start": "09:00", "end": "10:00"}
-        respond(event, "Ben", monday if "weekdays" in fields else TUESDAY_NOON)
+        answer(event, "Ben", monday if "weekdays" in fields else TUESDAY_NOON)
         return event
 
     return create_event_with_guest
@@ -48,7 +48,7 @@ def test_hours_are_those_of_the_event_in_its_time_zone(api_request: Any, create_
     assert result["event"]["window"][2] == "Europe/Berlin"
 
 
-def test_event_without_responses_returns_404(api_request: Any, lunch: Any) -> None:
+def test_event_without_answers_returns_404(api_request: Any, lunch: Any) -> None:
     body = {"event": lunch.path.rpartition("/")[2]}
 
     assert_problem(api_request("POST", "/events/query", body), 404, "This event has no answers yet.", code="no-answers")
@@ -65,11 +65,11 @@ def test_event_without_responses_returns_404(api_request: Any, lunch: Any) -> No
     ],
 )
 def test_quorum_and_required_participants_can_be_combined(
-    api_request: Any, create_event: Any, respond: Any, quorum: int | None, required: list[str], expected: Any
+    api_request: Any, create_event: Any, answer: Any, quorum: int | None, required: list[str], expected: Any
 ) -> None:
     event = create_event(min_attendees=quorum)
     for name in ("Cleo", "Ann", "Ben"):
-        respond(event, name)
+        answer(event, name)
     api_request("PATCH", event.path, {"required_people": required}, event.key)
 
     constraints = _query(api_request, event)["event"]
@@ -133,8 +133,8 @@ def test_window_and_time_zone_can_be_overridden(api_request: Any, create_event_w
     assert get_field_errors(rejected) == [("end", "invalid_window")]
 
 
-def test_guests_and_users_are_both_listed_by_name(api_request: Any, lunch: Any, respond: Any, ann: Any) -> None:
-    respond(lunch, "Ben", {"date": "2030-01-08", "start": "16:00", "end": "17:00"}, timezone="Asia/Kathmandu")
+def test_guests_and_users_are_both_listed_by_name(api_request: Any, lunch: Any, answer: Any, ann: Any) -> None:
+    answer(lunch, "Ben", {"date": "2030-01-08", "start": "16:00", "end": "17:00"}, timezone="Asia/Kathmandu")
     assert api_request("PUT", f"{lunch.path}/people/Ann", {"email": ann["email"]}).status_code == 201
 
     busy = _query(api_request, lunch)["busy"]
@@ -143,7 +143,7 @@ def test_guests_and_users_are_both_listed_by_name(api_request: Any, lunch: Any, 
     assert _utc(*busy["Ben"]) == [("08 10:00", "08 10:15"), ("08 11:15", "08 14:00"), ("09 10:00", "09 14:00")]
 
 
-def test_response_of_a_deleted_user_does_not_use_the_availability_of_a_new_one(
+def test_answer_of_a_deleted_user_does_not_use_the_availability_of_a_new_one(
     api_request: Any, lunch: Any, ann: Any, create_user: Any
 ) -> None:
     api_request("PUT", f"{lunch.path}/people/Ann", {"email": ann["email"]})
@@ -155,9 +155,9 @@ def test_response_of_a_deleted_user_does_not_use_the_availability_of_a_new_one(
     assert list(_query(api_request, lunch)["busy"]) == ["Ben"]
 
 
-def test_times_marked_if_needed_are_listed_with_busy_time(api_request: Any, lunch: Any, respond: Any) -> None:
+def test_times_marked_if_needed_are_listed_with_busy_time(api_request: Any, lunch: Any, answer: Any) -> None:
     free = {"date": "2030-01-08", "start": "12:00", "end": "15:00"}
-    respond(lunch, "Ben", free, free | {"end": "13:00", "if_needed": True})
+    answer(lunch, "Ben", free, free | {"end": "13:00", "if_needed": True})
 
     result = _query(api_request, lunch)
 
@@ -210,11 +210,11 @@ def test_past_reservations_are_removed_from_the_calendar(api_request: Any, creat
 
 
 def test_window_with_too_many_intervals_is_rejected_with_a_length_that_works(
-    api_request: Any, create_event: Any, respond: Any, monkeypatch: pytest.MonkeyPatch
+    api_request: Any, create_event: Any, answer: Any, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     event = create_event(dates=None, weekdays=["monday", "tuesday"])
     for name in ("Ann", "Ben"):
-        respond(event, name, *({"day": "monday", "start": f"{hour}:00", "end": f"{hour}:30"} for hour in (11, 12, 13)))
+        answer(event, name, *({"day": "monday", "start": f"{hour}:00", "end": f"{hour}:30"} for hour in (11, 12, 13)))
     monkeypatch.setattr(queries, "MAX_TOTAL_INTERVALS", 20)
     year = {"event": event.path.rpartition("/")[2], "start": "2030-01-01", "end": "2031-01-01", "repeat": "weekly"}
 

@@ -40,11 +40,11 @@ def list_days(api_request: Any) -> Callable[..., dict[str, list[str]]]:
 
 
 @pytest.mark.parametrize("home", [*ZONES, *FAR])
-def test_a_day_is_the_same_date_in_every_time_zone(create_event: Any, respond: Any, list_days: Any, home: str) -> None:
+def test_a_day_is_the_same_date_in_every_time_zone(create_event: Any, answer: Any, list_days: Any, home: str) -> None:
     event = create_event(timezone=home, **WEEKEND)
     for tz in (*ZONES, *FAR):
-        respond(event, tz.partition("/")[2], {"date": SATURDAY, **ALL_DAY}, timezone=tz)
-    respond(event, "Half", {"date": SATURDAY, "start": "09:00", "end": "24:00"}, timezone=home)
+        answer(event, tz.partition("/")[2], {"date": SATURDAY, **ALL_DAY}, timezone=tz)
+    answer(event, "Half", {"date": SATURDAY, "start": "09:00", "end": "24:00"}, timezone=home)
 
     assert list_days(event) == {tz.partition("/")[2]: ["Sat"] for tz in (*ZONES, *FAR)} | {"Half": []}
     # A query in another time zone gets the same dates.
@@ -53,7 +53,7 @@ def test_a_day_is_the_same_date_in_every_time_zone(create_event: Any, respond: A
 
 
 def test_clients_may_convert_the_hours_to_each_participants_time_zone(
-    create_event: Any, respond: Any, list_days: Any
+    create_event: Any, answer: Any, list_days: Any
 ) -> None:
     event = create_event(**WEEKEND)
     london = [
@@ -64,25 +64,25 @@ def test_clients_may_convert_the_hours_to_each_participants_time_zone(
         {"date": SATURDAY, "start": "12:00", "end": "24:00"},
         {"date": SUNDAY, "start": "00:00", "end": "12:00"},
     ]
-    respond(event, "Lou", *london, timezone="Europe/London")
-    respond(event, "Ari", *auckland, timezone="Pacific/Auckland")
+    answer(event, "Lou", *london, timezone="Europe/London")
+    answer(event, "Ari", *auckland, timezone="Pacific/Auckland")
 
     assert list_days(event) == {"Ari": ["Sat"], "Lou": ["Sat"]}
 
 
-def test_days_of_the_week_are_the_same_everywhere(create_event: Any, respond: Any, list_days: Any) -> None:
+def test_days_of_the_week_are_the_same_everywhere(create_event: Any, answer: Any, list_days: Any) -> None:
     event = create_event(**WEEKEND | {"dates": None, "weekdays": ["saturday", "sunday"]})
     for tz in ZONES:
-        respond(event, tz[-6:], {"day": "saturday", **ALL_DAY}, timezone=tz)
+        answer(event, tz[-6:], {"day": "saturday", **ALL_DAY}, timezone=tz)
 
     assert list_days(event) == {tz[-6:]: ["Sat"] for tz in ZONES}
 
 
-def test_day_marked_if_needed_is_the_same_in_every_time_zone(api_request: Any, create_event: Any, respond: Any) -> None:
+def test_day_marked_if_needed_is_the_same_in_every_time_zone(api_request: Any, create_event: Any, answer: Any) -> None:
     event = create_event(**WEEKEND)
     days = [{"date": SATURDAY, **ALL_DAY, "if_needed": True}, {"date": SUNDAY, **ALL_DAY}]
     for name, tz in (("Ann", "Europe/Berlin"), ("Ari", "Pacific/Auckland")):
-        respond(event, name, *days, timezone=tz)
+        answer(event, name, *days, timezone=tz)
 
     result = api_request("POST", "/events/query", {"event": event.path.removeprefix("/events/")}).json()
 
@@ -117,7 +117,7 @@ def test_users_need_a_whole_day_in_their_own_time_zone(
     assert api_request("PUT", f"{event.path}/slot", sunday | {"if_free": True}, event.key).status_code == 200
 
 
-def test_responses_stay_confirmed_if_the_event_moves_to_another_time_zone(
+def test_answers_stay_confirmed_if_the_event_moves_to_another_time_zone(
     api_request: Any, create_event: Any, create_user: Any
 ) -> None:
     event = create_event(**WEEKEND)

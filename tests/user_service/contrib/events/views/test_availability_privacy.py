@@ -117,7 +117,7 @@ def test_buffer_counts_no_meeting_outside_the_hours(api_request: Any, event: Cre
     assert [response.status_code for response in scheduled] == [409, 200]  # she is busy until 02:20
 
 
-def test_added_hours_count_after_the_participant_responds_again(api_request: Any, event: CreatedEvent) -> None:
+def test_added_hours_count_after_the_participant_answers_again(api_request: Any, event: CreatedEvent) -> None:
     api_request("PATCH", event.path, {"end": "04:00"}, event.key)
     before = free(query_event(api_request, event))
 
@@ -128,7 +128,7 @@ def test_added_hours_count_after_the_participant_responds_again(api_request: Any
     assert not api_request("GET", event.path).json()["people"][0]["unconfirmed"]
 
 
-def test_page_offers_to_respond_for_added_hours_too(api_request: Any, event: CreatedEvent) -> None:
+def test_page_offers_to_answer_for_added_hours_too(api_request: Any, event: CreatedEvent) -> None:
     page, browser = event.path.replace("events", "event"), Client(HTTP_HOST="localhost")
     key = api_request("POST", f"{event.path}/people/Nick/key", key=event.key).json()["key"]
     browser.post(f"{page}/key", {"key": key})
@@ -146,7 +146,7 @@ def test_page_offers_to_respond_for_added_hours_too(api_request: Any, event: Cre
 
 
 @pytest.mark.parametrize("button", [{"week": ANN}, {}])
-def test_stale_page_responds_only_for_the_hours_that_it_showed(
+def test_stale_page_answers_only_for_the_hours_that_it_showed(
     api_request: Any, event: CreatedEvent, button: Any
 ) -> None:
     """The organizer adds hours while the page is open. They must not see more of the week for that."""
@@ -163,12 +163,12 @@ def test_stale_page_responds_only_for_the_hours_that_it_showed(
 
 
 @pytest.mark.parametrize("changes", [{"title": "Dinner"}, {"start": "02:15"}, {"dates": ["2030-01-08"]}])
-def test_response_stays_confirmed_if_no_hours_are_added(api_request: Any, event: CreatedEvent, changes: Any) -> None:
+def test_answer_stays_confirmed_if_no_hours_are_added(api_request: Any, event: CreatedEvent, changes: Any) -> None:
     assert not api_request("PATCH", event.path, changes, event.key).json()["people"][0]["unconfirmed"]
     assert free(query_event(api_request, event)) == ["08 02:30", "08 02:45"]
 
 
-def test_responses_of_earlier_releases_keep_the_hours_that_the_event_had(api_request: Any, event: CreatedEvent) -> None:
+def test_answers_of_earlier_releases_keep_the_hours_that_the_event_had(api_request: Any, event: CreatedEvent) -> None:
     forget_hours(event)
     assert free(query_event(api_request, event)) == ["08 02:30", "08 02:45"]
 

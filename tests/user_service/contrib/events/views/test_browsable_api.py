@@ -40,8 +40,8 @@ def test_response_names_the_mistake_in_the_text_of_if_free(client: Any, lunch: A
     assert_problem(response, 400, "if_free[1]: Write the name without a slash.")
 
 
-def test_command_makes_up_no_values_for_a_hidden_response(api_request: Any, lunch: Any, respond: Any) -> None:
-    respond(lunch, "Ben")
+def test_command_makes_up_no_values_for_a_hidden_answer(api_request: Any, lunch: Any, answer: Any) -> None:
+    answer(lunch, "Ben")
 
     assert get_curl_data(api_request, "PUT", f"{lunch.path}/people/Ben") == "@FILE"
 

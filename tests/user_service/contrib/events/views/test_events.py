@@ -37,21 +37,19 @@ def _redis_key() -> bytes:
     return bytes(key)
 
 
-def test_event_expires_as_a_whole(create_event: Any, respond: Any) -> None:
-    respond(create_event(), "Ben")
+def test_event_expires_as_a_whole(create_event: Any, answer: Any) -> None:
+    answer(create_event(), "Ben")
 
     expires = django_redis.get_redis_connection().execute_command("TTL", _redis_key())
     assert expires == pytest.approx((datetime(2030, 2, 8, 14, tzinfo=UTC) - datetime.now(UTC)).total_seconds(), abs=60)
 
 
-def test_weekday_event_expires_90_days_after_its_last_response(
-    create_event: Any, respond: Any, api_request: Any
-) -> None:
+def test_weekday_event_expires_90_days_after_its_last_answer(create_event: Any, answer: Any, api_request: Any) -> None:
     with time_machine.travel(datetime(2029, 12, 1, tzinfo=UTC)):
         event = create_event(dates=None, weekdays=["tuesday", "MONDAY"])
         assert api_request("GET", event.path).json()["weekdays"] == ["monday", "tuesday"]
     with time_machine.travel(datetime(2029, 12, 31, tzinfo=UTC), tick=False):
-        respond(event, "Ben", {"day": "monday", "start": "12:00", "end": "13:00"})
+        answer(event, "Ben", {"day": "monday", "start": "12:00", "end": "13:00"})
         assert api_request("GET", event.path).json()["expires_at"] == "2030-03-31T00:00:00Z"
 
 
@@ -107,8 +105,8 @@ def test_unknown_event_is_a_404(api_request: Any) -> None:
     )
 
 
-def test_changing_dates_keeps_responses(api_request: Any, lunch: Any, respond: Any) -> None:
-    key = respond(lunch, "Ben")
+def test_changing_dates_keeps_answers(api_request: Any, lunch: Any, answer: Any) -> None:
+    key = answer(lunch, "Ben")
 
     changed = api_request("PATCH", lunch.path, {"dates": ["2030-01-09", "2030-01-10"], "end": "00:00"}, lunch.key)
 
@@ -122,8 +120,8 @@ def test_changing_dates_keeps_responses(api_request: Any, lunch: Any, respond: A
     ]
 
 
-def test_changes_need_the_organizers_key(api_request: Any, lunch: Any, respond: Any) -> None:
-    guest = respond(lunch, "Ben")
+def test_changes_need_the_organizers_key(api_request: Any, lunch: Any, answer: Any) -> None:
+    guest = answer(lunch, "Ben")
     slot = {"start": "2030-01-08T12:00:00+01:00", "end": "2030-01-08T13:00:00+01:00"}
     for method, path, body in [
         ("PATCH", lunch.path, {"title": "Mine"}),
@@ -140,8 +138,8 @@ def test_changes_need_the_organizers_key(api_request: Any, lunch: Any, respond: 
     assert api_request("GET", lunch.path).json()["title"] == "Team lunch"
 
 
-def test_deleted_event_leaves_nothing_behind(api_request: Any, lunch: Any, respond: Any) -> None:
-    respond(lunch, "Ben")
+def test_deleted_event_leaves_nothing_behind(api_request: Any, lunch: Any, answer: Any) -> None:
+    answer(lunch, "Ben")
 
     assert api_request("DELETE", lunch.path, key=lunch.key).status_code == 204
 
@@ -149,11 +147,11 @@ def test_deleted_event_leaves_nothing_behind(api_request: Any, lunch: Any, respo
     assert_problem(api_request("GET", lunch.path), 404, code="unknown-event")
 
 
-def test_events_support_conditional_requests(api_request: Any, lunch: Any, respond: Any) -> None:
+def test_events_support_conditional_requests(api_request: Any, lunch: Any, answer: Any) -> None:
     tag = api_request("GET", lunch.path)["ETag"]
     assert api_request("GET", lunch.path, **{"If-None-Match": tag}).status_code == 304
 
-    respond(lunch, "Ben")
+    answer(lunch, "Ben")
 
     assert api_request("GET", lunch.path, **{"If-None-Match": tag}).status_code == 200
     stale = api_request("PATCH", lunch.path, {"title": "Dinner"}, lunch.key, **{"If-Match": tag})
@@ -162,9 +160,9 @@ def test_events_support_conditional_requests(api_request: Any, lunch: Any, respo
     assert api_request("PATCH", lunch.path, {"title": "Dinner"}, lunch.key, **{"If-Match": current}).status_code == 200
 
 
-def test_required_names_must_be_participants(api_request: Any, lunch: Any, respond: Any) -> None:
-    respond(lunch, "Ben")
-    respond(lunch, "Cleo")
+def test_required_names_must_be_participants(api_request: Any, lunch: Any, answer: Any) -> None:
+    answer(lunch, "Ben")
+    answer(lunch, "Cleo")
 
     people = api_request("PATCH", lunch.path, {"required_people": ["ben"]}, lunch.key).json()["people"]
 
@@ -178,9 +176,9 @@ def test_required_names_must_be_participants(api_request: Any, lunch: Any, respo
 
 
 def test_fields_of_a_later_release_survive_each_change_and_are_shown_to_nobody(
-    api_request: Any, lunch: Any, respond: Any, ann: Any
+    api_request: Any, lunch: Any, answer: Any, ann: Any
 ) -> None:
-    ben = respond(lunch, "Ben")
+    ben = answer(lunch, "Ben")
     redis, later = django_redis.get_redis_connection(), {"later": {"secret": [1, None]}}
     for field in ("event", "person:ben"):
         redis.hset(_redis_key(), field, json.dumps(json.loads(redis.hget(_redis_key(), field)) | later))

@@ -20,6 +20,6 @@ def test_stored_event_may_keep_an_abbreviated_timezone(client: APIClient) -> Non
 
     assert client.patch(path, {"timezone": "EST", "title": "Dinner"}, format="json", **key).json()["title"] == "Dinner"
     assert "'America/Denver'" in get_timezone_error(client.patch(path, {"timezone": "MST"}, format="json", **key))
-    response = {"timezone": "EST", "intervals": [{"date": "2030-01-07", "start": "09:00", "end": "12:00"}]}
-    assert client.put(f"{path}/people/Bob", response, format="json").status_code == 201
+    answer = {"timezone": "EST", "intervals": [{"date": "2030-01-07", "start": "09:00", "end": "12:00"}]}
+    assert client.put(f"{path}/people/Bob", answer, format="json").status_code == 201
     assert client.get(f"/event/{created['id']}").status_code == 200

@@ -7,7 +7,7 @@ import pytest
 from user_service.contrib.meetings.fields import MAX_REVISIONS_PER_REQUEST
 
 
-def test_only_events_that_have_changed_are_returned(api_request: Any, create_event: Any, respond: Any) -> None:
+def test_only_events_that_have_changed_are_returned(api_request: Any, create_event: Any, answer: Any) -> None:
     updated, deleted, unchanged = create_event(), create_event(), create_event()
 
     def poll(revisions: dict[str, int]) -> dict[str, int | None]:
@@ -17,7 +17,7 @@ def test_only_events_that_have_changed_are_returned(api_request: Any, create_eve
     ids = [event.path.rpartition("/")[2] for event in (updated, deleted, unchanged)]
     revisions = poll(dict.fromkeys(ids, 0))
     assert poll(revisions) == {}
-    respond(updated, "Ben")
+    answer(updated, "Ben")
     api_request("DELETE", deleted.path, key=deleted.key)
 
     assert poll(revisions) == {ids[0]: revisions[ids[0]] + 1, ids[1]: None}

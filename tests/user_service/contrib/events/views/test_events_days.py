@@ -33,7 +33,7 @@ def test_today_is_that_of_the_events_time_zone(api_request: Any, create_event: A
 
 
 @pytest.mark.parametrize("end", ["00:00", "24:00"])
-def test_midnight_to_midnight_is_a_whole_day(api_request: Any, create_event: Any, respond: Any, end: str) -> None:
+def test_midnight_to_midnight_is_a_whole_day(api_request: Any, create_event: Any, answer: Any, end: str) -> None:
     whole = {"start": "00:00", "end": end}
     event = create_event(**whole)
     other = create_event(other_hours=[{"date": SECOND, **whole}])
@@ -74,10 +74,10 @@ def test_removing_a_date_removes_its_other_hours(api_request: Any, create_event:
 
 @pytest.mark.parametrize("hour", range(0, 24, 3))
 def test_default_window_has_each_weekday_once_at_any_hour(
-    api_request: Any, create_event: Any, respond: Any, hour: int
+    api_request: Any, create_event: Any, answer: Any, hour: int
 ) -> None:
     event = create_event(dates=None, weekdays=list(DAYS), start="08:00", end="17:30")
-    respond(event, "Ben", {"day": "monday", "start": "09:00", "end": "10:00"})
+    answer(event, "Ben", {"day": "monday", "start": "09:00", "end": "10:00"})
     for day in range(8):
         with time_machine.travel(datetime(2030, 3, 25 + day % 7, hour, 20, tzinfo=UTC), tick=False):
             hours = api_request("POST", "/events/query", {"event": event.path.removeprefix("/events/")}).json()["hours"]
@@ -108,9 +108,9 @@ def test_commands_print_absolute_urls(lunch: Any) -> None:
     assert f"url            http://localhost:8001/event/{event_id}" in shown
 
 
-def test_event_id_is_case_insensitive(api_request: Any, lunch: Any, respond: Any) -> None:
+def test_event_id_is_case_insensitive(api_request: Any, lunch: Any, answer: Any) -> None:
     event_id = lunch.path.removeprefix("/events/")
-    respond(lunch, "Ben")
+    answer(lunch, "Ben")
     upper_case_id = event_id.upper()
 
     assert api_request("GET", f"/events/{upper_case_id}").json()["id"] == event_id

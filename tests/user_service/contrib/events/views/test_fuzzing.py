@@ -90,7 +90,7 @@ class Inputs:
             one_word_of("00 09 23 24 -1 ٣"),
             one_word_of("/15 /15/3 /16 /"),
         )
-        self.response_form = st.fixed_dictionaries(
+        self.answer_form = st.fixed_dictionaries(
             {"name": NAMES, "timezone": ZONES, "before": NAMES, "free": st.lists(cells, max_size=3)}
         )
         begin = st.builds(str.__add__, st.one_of(day, EXTREME_DATES), one_word_of("T00:00 T23:59 T02:30:00Z T9 x"))
@@ -147,7 +147,7 @@ def test_no_input_causes_a_500(visitor: Visitor, days: list[str], data: st.DataO
     for _ in range(2):
         name, tz = quote(data.draw(NAMES), safe=""), data.draw(ZONES)
         visitor.request_api("PUT", f"{path}/people/{name}", data.draw(inputs.response), key)
-        visitor.open(page, key, tz, data.draw(inputs.response_form))
+        visitor.open(page, key, tz, data.draw(inputs.answer_form))
         visitor.request_api("PATCH", path, data.draw(inputs.changes), key)
         visitor.request_api("PUT", f"{path}/slot", data.draw(inputs.slot), key)
         visitor.open(f"{page}/slot", key, tz, data.draw(inputs.slot_form))

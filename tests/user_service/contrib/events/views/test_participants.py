@@ -11,7 +11,7 @@ from tests.support.api.problems import assert_problem, get_field_errors
 from tests.support.meetings.events import TUESDAY_NOON
 
 
-def test_guest_responds_without_an_account_and_gets_a_key(api_request: Any, lunch: Any) -> None:
+def test_guest_answers_without_an_account_and_gets_a_key(api_request: Any, lunch: Any) -> None:
     body = {"intervals": [TUESDAY_NOON, {"date": "2030-01-09", "start": "11:00", "end": "12:15", "if_needed": True}]}
 
     first = api_request("PUT", f"{lunch.path}/people/Ben", body)
@@ -25,8 +25,8 @@ def test_guest_responds_without_an_account_and_gets_a_key(api_request: Any, lunc
     assert participant | {"name": "Ben", "required": True, "is_user": False} == participant
 
 
-def test_responses_of_other_participants_cannot_be_changed(api_request: Any, lunch: Any, respond: Any) -> None:
-    fritz, cleo = respond(lunch, "Fritz"), respond(lunch, "Cleo")
+def test_answers_of_other_participants_cannot_be_changed(api_request: Any, lunch: Any, answer: Any) -> None:
+    fritz, cleo = answer(lunch, "Fritz"), answer(lunch, "Cleo")
 
     for name in ("Fritz", "fritz", "FRITZ ", "\uff26ritz"):
         for key in (None, cleo):
@@ -41,8 +41,8 @@ def test_responses_of_other_participants_cannot_be_changed(api_request: Any, lun
     ]
 
 
-def test_organizer_corrects_and_removes_a_guest(api_request: Any, lunch: Any, respond: Any) -> None:
-    respond(lunch, "Fritz")
+def test_organizer_corrects_and_removes_a_guest(api_request: Any, lunch: Any, answer: Any) -> None:
+    answer(lunch, "Fritz")
 
     assert api_request("PUT", f"{lunch.path}/people/Fritz", {"intervals": []}, lunch.key).status_code == 200
     assert api_request("GET", f"{lunch.path}/people/Fritz", key=lunch.key).json()["intervals"] == []
@@ -50,8 +50,8 @@ def test_organizer_corrects_and_removes_a_guest(api_request: Any, lunch: Any, re
     assert_problem(api_request("DELETE", f"{lunch.path}/people/Fritz", key=lunch.key), 404, code="unknown-person")
 
 
-def test_organizer_can_replace_the_lost_key_of_a_guest(api_request: Any, lunch: Any, respond: Any) -> None:
-    lost = respond(lunch, "Fritz")
+def test_organizer_can_replace_the_lost_key_of_a_guest(api_request: Any, lunch: Any, answer: Any) -> None:
+    lost = answer(lunch, "Fritz")
 
     new_key = api_request("POST", f"{lunch.path}/people/Fritz/key", key=lunch.key).json()["key"]
 
@@ -59,7 +59,7 @@ def test_organizer_can_replace_the_lost_key_of_a_guest(api_request: Any, lunch: 
     assert_problem(api_request("GET", f"{lunch.path}/people/Fritz", key=lost), 403)
 
 
-def test_first_response_can_be_retried_if_the_client_chose_the_key(api_request: Any, lunch: Any) -> None:
+def test_first_answer_can_be_retried_if_the_client_chose_the_key(api_request: Any, lunch: Any) -> None:
     key = "0123456789abcdefghjkmnpq"
 
     responses = [api_request("PUT", f"{lunch.path}/people/Ben", {"intervals": []}, key) for _ in range(2)]
@@ -69,8 +69,8 @@ def test_first_response_can_be_retried_if_the_client_chose_the_key(api_request: 
 
 
 @pytest.mark.parametrize("name", ["Ann-Sophie O'Neil", "李雷", "100%", "a.b?c#d", "x" * 100])
-def test_unusual_names_are_accepted(api_request: Any, lunch: Any, respond: Any, name: str) -> None:
-    respond(lunch, name)
+def test_unusual_names_are_accepted(api_request: Any, lunch: Any, answer: Any, name: str) -> None:
+    answer(lunch, name)
 
     assert [participant["name"] for participant in api_request("GET", lunch.path).json()["people"]] == [name]
 
@@ -95,7 +95,7 @@ def test_invalid_name_is_rejected(api_request: Any, lunch: Any, name: str, code:
         ({"email": "ann@example.org", "timezone": "UTC"}, ("timezone", "unknown")),
     ],
 )
-def test_invalid_response_is_rejected_with_the_field_to_correct(
+def test_invalid_answer_is_rejected_with_the_field_to_correct(
     api_request: Any, lunch: Any, body: Any, expected: Any
 ) -> None:
     assert get_field_errors(api_request("PUT", f"{lunch.path}/people/Ben", body)) == [expected]
@@ -105,7 +105,7 @@ def test_invalid_response_is_rejected_with_the_field_to_correct(
 @pytest.mark.parametrize(
     ("day", "status"), [("2030-01-06", 400), ("2030-01-07", 201), ("2030-01-11", 201), ("2030-01-12", 400)]
 )
-def test_response_may_have_dates_from_one_day_before_to_two_days_after_the_event(
+def test_answer_may_have_dates_from_one_day_before_to_two_days_after_the_event(
     api_request: Any, lunch: Any, day: str, status: int
 ) -> None:
     """The event is on 8 and 9 January. Its hours can fall on these dates in another time zone."""
@@ -118,9 +118,9 @@ def test_response_may_have_dates_from_one_day_before_to_two_days_after_the_event
 
 
 @pytest.mark.long
-def test_concurrent_responses_do_not_exceed_250_participants(api_request: Any, lunch: Any, respond: Any) -> None:
+def test_concurrent_answers_do_not_exceed_250_participants(api_request: Any, lunch: Any, answer: Any) -> None:
     for number in range(245):
-        respond(lunch, f"p{number}")
+        answer(lunch, f"p{number}")
 
     with ThreadPoolExecutor(4) as pool:
         paths = [f"{lunch.path}/people/late{number}" for number in range(10)]
@@ -132,7 +132,7 @@ def test_concurrent_responses_do_not_exceed_250_participants(api_request: Any, l
     assert len(api_request("GET", lunch.path).json()["people"]) == 250
 
 
-def test_user_responds_with_their_availability(api_request: Any, lunch: Any, ann: Any) -> None:
+def test_user_answers_with_their_availability(api_request: Any, lunch: Any, ann: Any) -> None:
     saved = api_request("PUT", f"{lunch.path}/people/Ann", {"email": ann["email"]})
 
     assert saved.status_code == 201
@@ -144,7 +144,7 @@ def test_user_responds_with_their_availability(api_request: Any, lunch: Any, ann
     )
 
 
-def test_closed_event_accepts_responses_from_the_organizer_only(api_request: Any, create_event: Any) -> None:
+def test_closed_event_accepts_answers_from_the_organizer_only(api_request: Any, create_event: Any) -> None:
     event = create_event(closes_at="2030-01-07T18:00:00+01:00")
     body = {"intervals": [TUESDAY_NOON]}
 

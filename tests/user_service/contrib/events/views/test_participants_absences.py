@@ -17,11 +17,11 @@ SECOND, THIRD = "Tue 19 Mar", "Tue 2 Apr"
 
 
 @pytest.fixture
-def choir(create_event, api_request, create_user, respond):
+def choir(create_event, api_request, create_user, answer):
     """A choir that meets on four Tuesdays, with Ann, a user, and Ben, a guest."""
     event = create_event(**CHOIR)
     create_user("ann@example.org", availability=ALWAYS)
-    keys = {"Ben": respond(event, "Ben", {"day": "tuesday", "start": "18:00", "end": "22:00"})}
+    keys = {"Ben": answer(event, "Ben", {"day": "tuesday", "start": "18:00", "end": "22:00"})}
     saved = api_request("PUT", f"{event.path}/people/Ann", {"email": "ann@example.org"})
     assert api_request("PUT", f"{event.path}/slot", SERIES | {"if_free": False}, event.key).status_code == 200
     return event.path.replace("events", "event"), event.key, keys | {"Ann": saved.json().get("key")}

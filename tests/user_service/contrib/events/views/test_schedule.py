@@ -27,10 +27,10 @@ from user_service.contrib.meetings.tasks import sync_stalled_reservations
 
 
 def test_event_is_scheduled_if_the_participants_are_free(
-    api_request: Any, create_event: Any, respond: Any, join: Any, busy_hours: Any
+    api_request: Any, create_event: Any, answer: Any, join: Any, busy_hours: Any
 ) -> None:
     event = create_event(**MONDAY)
-    respond(event, "Ben", {"date": "2030-01-07", "start": "09:00", "end": "12:00"})
+    answer(event, "Ben", {"date": "2030-01-07", "start": "09:00", "end": "12:00"})
     ann = join(event, "Ann")
 
     late = api_request("PUT", f"{event.path}/slot", hour(13) | {"if_free": ["Ann", "Ben"]}, event.key)
@@ -51,13 +51,13 @@ def test_event_is_scheduled_if_the_participants_are_free(
         (["cleo"], "cleo is not free at this time."),
     ],
 )
-def test_error_tells_a_name_without_a_response_from_one_that_is_busy_or_has_declined(
-    api_request, create_event, respond, names, detail
+def test_error_tells_a_name_without_a_answer_from_one_that_is_busy_or_has_declined(
+    api_request, create_event, answer, names, detail
 ):
     event = create_event(**MONDAY)
     morning = {"date": "2030-01-07", "start": "09:00", "end": "12:00"}
-    respond(event, "Ben", morning)
-    cleos_key = respond(event, "Cleo", morning)
+    answer(event, "Ben", morning)
+    cleos_key = answer(event, "Cleo", morning)
     assert api_request("PUT", f"{event.path}/slot", hour(9), event.key).status_code == 200
     assert api_request("DELETE", f"{event.path}/people/Cleo", key=cleos_key).status_code == 204
 
@@ -67,9 +67,9 @@ def test_error_tells_a_name_without_a_response_from_one_that_is_busy_or_has_decl
     assert (rejected.json()["detail"], rejected.json()["people"]) == (detail, names)
 
 
-def test_slot_can_start_at_any_minute(api_request: Any, create_event: Any, respond: Any) -> None:
+def test_slot_can_start_at_any_minute(api_request: Any, create_event: Any, answer: Any) -> None:
     event = create_event(**MONDAY)
-    respond(event, "Ben", {"date": "2030-01-07", "start": "17:00", "end": "17:15"})
+    answer(event, "Ben", {"date": "2030-01-07", "start": "17:00", "end": "17:15"})
 
     def schedule(until: str) -> Any:
         time = {"start": "2030-01-07T17:05:00Z", "end": f"2030-01-07T{until}:00Z"}
@@ -105,10 +105,10 @@ def test_slot_outside_the_hours_is_rejected_before_availability_is_checked(
     assert api_request("PUT", f"{event.path}/slot", hour(20) | {"if_free": False}, event.key).status_code == 200
 
 
-def test_only_required_participants_are_checked_by_default(api_request: Any, create_event: Any, respond: Any) -> None:
+def test_only_required_participants_are_checked_by_default(api_request: Any, create_event: Any, answer: Any) -> None:
     event = create_event(**MONDAY)
-    respond(event, "Ben", {"date": "2030-01-07", "start": "09:00", "end": "12:00"})
-    respond(event, "Cleo", {"date": "2030-01-07", "start": "12:00", "end": "18:00"})
+    answer(event, "Ben", {"date": "2030-01-07", "start": "09:00", "end": "12:00"})
+    answer(event, "Cleo", {"date": "2030-01-07", "start": "12:00", "end": "18:00"})
     api_request("PATCH", event.path, {"required_people": ["Cleo"]}, event.key)
 
     assert api_request("PUT", f"{event.path}/slot", hour(13) | {"if_free": True}, event.key).status_code == 200

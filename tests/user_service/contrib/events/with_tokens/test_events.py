@@ -96,7 +96,7 @@ def test_invalid_token_returns_401_although_none_is_needed(api_request: Any, lun
     assert_problem(api_request("GET", lunch, f"w2m_{'0' * 36}"), 401)
 
 
-def test_users_can_only_respond_with_their_own_availability(api_request: Any, lunch: str, ann: str, bob: str) -> None:
+def test_users_can_only_answer_with_their_own_availability(api_request: Any, lunch: str, ann: str, bob: str) -> None:
     assert api_request("PUT", f"{lunch}/people/Ann", ann, {"email": ANN}).status_code == 201
     for token in (None, ann):
         assert_problem(api_request("PUT", f"{lunch}/people/Bob", token, {"email": BOB}), 403, f"Log in as {BOB}")
@@ -106,7 +106,7 @@ def test_users_can_only_respond_with_their_own_availability(api_request: Any, lu
     assert api_request("PUT", f"{lunch}/people/Ann", ann, {"intervals": []}).status_code == 200
 
 
-def test_clients_that_manage_users_can_respond_for_them(
+def test_clients_that_manage_users_can_answer_for_them(
     api_request: Any, lunch: str, root: str, bob: str, caplog: pytest.LogCaptureFixture
 ) -> None:
     caplog.set_level("INFO", "audit")
@@ -120,7 +120,7 @@ def test_clients_that_manage_users_can_respond_for_them(
     assert api_request("PUT", f"{lunch}/people/Bob", bob, {"email": BOB}).status_code == 201
 
 
-def test_personal_link_opens_its_response_whoever_is_logged_in(api_request: Any, lunch: str, ann: str) -> None:
+def test_personal_link_opens_its_answer_whoever_is_logged_in(api_request: Any, lunch: str, ann: str) -> None:
     """Save would otherwise replace the week of the user with the hours of the guest."""
     assert api_request("PUT", f"{lunch}/people/Ann", ann, {"email": ANN}).status_code == 201
     bens = api_request("PUT", f"{lunch}/people/Ben", None, {"intervals": []}).json()["key"]
@@ -137,7 +137,7 @@ def test_personal_link_opens_its_response_whoever_is_logged_in(api_request: Any,
     assert people == {"Ann": True, "Benjamin": False}
 
 
-def test_someone_else_can_respond_in_the_browser_of_a_user(api_request: Any, lunch: str, ann: str) -> None:
+def test_someone_else_can_answer_in_the_browser_of_a_user(api_request: Any, lunch: str, ann: str) -> None:
     assert api_request("PUT", f"{lunch}/people/Ann", ann, {"email": ANN}).status_code == 201
     page, browser = lunch.replace("/events/", "/event/"), Client(headers={"Sec-Fetch-Site": "same-origin"})
     browser.cookies[authentication.SESSION_COOKIE] = ann
@@ -169,17 +169,17 @@ def test_personal_link_is_offered_only_with_its_key(api_request: Any, lunch: str
 
 
 @pytest.mark.long
-def test_new_responses_are_rate_limited_per_address(api_request: Any, lunch: str) -> None:
-    def respond(name: object, address: str, key: str = "") -> Any:
+def test_new_answers_are_rate_limited_per_address(api_request: Any, lunch: str) -> None:
+    def answer(name: object, address: str, key: str = "") -> Any:
         headers = {"X-Forwarded-For": address}
         return api_request("PUT", f"{lunch}/people/{name}", key or None, {"intervals": []}, **headers)
 
-    school, key = "203.0.113.1", respond("Ann", "203.0.113.1").json()["key"]
+    school, key = "203.0.113.1", answer("Ann", "203.0.113.1").json()["key"]
     # Neither corrections nor rejected responses count as new ones.
-    assert {respond("Ann", school, key).status_code for _ in range(REQUESTS_PER_MINUTE[RateLimit.CREATE])} == {200}
-    assert {respond("Ann", school).status_code for _ in range(REQUESTS_PER_MINUTE[RateLimit.CREATE])} == {403}
-    assert {respond(number, school).status_code for number in range(MAX_PARTICIPANTS - 1)} == {201}
-    assert_problem(respond("Late", school), 409, code="too-many-people")
+    assert {answer("Ann", school, key).status_code for _ in range(REQUESTS_PER_MINUTE[RateLimit.CREATE])} == {200}
+    assert {answer("Ann", school).status_code for _ in range(REQUESTS_PER_MINUTE[RateLimit.CREATE])} == {403}
+    assert {answer(number, school).status_code for number in range(MAX_PARTICIPANTS - 1)} == {201}
+    assert_problem(answer("Late", school), 409, code="too-many-people")
 
     with override_settings(EVENTS="everyone"):
 
@@ -193,19 +193,19 @@ def test_new_responses_are_rate_limited_per_address(api_request: Any, lunch: str
 
     assert_problem(rejected, 429)
     assert int(rejected["Retry-After"]) >= 1
-    assert respond("Ann", school, key).status_code == 200
+    assert answer("Ann", school, key).status_code == 200
 
 
 def test_page_keeps_the_hours_of_a_throttled_guest(lunch: str, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setitem(REQUESTS_PER_MINUTE, RateLimit.CREATE, 1)
     path = lunch.replace("events", "event")
 
-    def respond(name: str) -> Any:
+    def answer(name: str) -> Any:
         guest = Client(enforce_csrf_checks=True, headers={"X-Forwarded-For": "203.0.113.9"})
         return guest.post(path, read_form(guest.get(path)) | {"name": name, "free": ["2030-01-07.12"]})
 
-    assert respond("Ben").status_code == 302
-    rejected = respond("Cleo")
+    assert answer("Ben").status_code == 302
+    rejected = answer("Cleo")
 
     assert rejected.status_code == 429
     assert "Try again in" in rejected.content.decode()
@@ -253,9 +253,7 @@ def test_page_that_needs_a_key_does_not_tell_a_user_to_log_in(api_request: Any, 
     assert "You are not logged in" not in page.text
 
 
-def test_page_of_a_scheduled_poll_offers_a_response_only_to_its_organizer(
-    api_request: Any, lunch: str, ann: str
-) -> None:
+def test_page_of_a_scheduled_poll_offers_a_answer_only_to_its_organizer(api_request: Any, lunch: str, ann: str) -> None:
     slot = {"start": "2030-01-07T12:00:00+01:00", "end": "2030-01-07T13:00:00+01:00"}
     assert api_request("PUT", f"{lunch}/slot", ann, slot).status_code == 200
 

@@ -109,7 +109,7 @@ def test_revoked_token_does_not_count_against_the_users_rate_limit(
     assert not redis.exists(keys.rate_limit(ANN))
 
 
-def test_responses_belong_to_the_user_and_not_to_the_email(
+def test_answers_belong_to_the_user_and_not_to_the_email(
     lunch: str, ann: str, root: str, api_request: APIRequest, create_user: Any, create_token: CreateToken
 ) -> None:
     path = f"/events/{lunch}/people/Nick"
@@ -219,7 +219,7 @@ def test_every_format_shows_the_name_that_a_user_chose(
     assert "Zander" not in shown
 
 
-def test_response_form_does_not_reveal_who_has_an_account(lunch: str, bob: str, system: dict[str, Service]) -> None:
+def test_answer_form_does_not_reveal_who_has_an_account(lunch: str, bob: str, system: dict[str, Service]) -> None:
     page = f"{system['user-service'].url}/event/{lunch}"
     shown = set()
     for email in (BOB, "nobody@example.org"):

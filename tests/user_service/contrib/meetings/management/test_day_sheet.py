@@ -24,12 +24,12 @@ def names(api_request: Any, book: Any) -> None:
 
 
 def test_sheet_has_each_meeting_once_and_no_credential(
-    api_request: Any, book: Any, create_event: Any, respond: Any
+    api_request: Any, book: Any, create_event: Any, answer: Any
 ) -> None:
     book("visit-1", hour(9), ANN, BEN, RED, place="Hall 2")
     poll = create_event(**MONDAY)
     api_request("PUT", f"{poll.path}/people/Benny", {"email": BEN})
-    respond(poll, "Gus", {"date": "2030-01-07", "start": "09:00", "end": "18:00"})
+    answer(poll, "Gus", {"date": "2030-01-07", "start": "09:00", "end": "18:00"})
     api_request("PUT", f"{poll.path}/slot", hour(12), poll.key)
     api_request("PUT", f"/users/{BEN}/overrides/2030-01-07", {"intervals": []})
     options = (*ON_MONDAY, "--timezone", "Europe/Berlin")

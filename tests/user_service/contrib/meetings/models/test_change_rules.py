@@ -42,7 +42,7 @@ attendees = st.sampled_from(NAMES[1:])
 
 def build_participant(name):
     email = f"{name.lower()}@example.org"
-    return Participant(name=name, key_digest=name, responded_at=START, answer=Week(owner=Owner(name, email)))
+    return Participant(name=name, key_digest=name, answered_at=START, answer=Week(owner=Owner(name, email)))
 
 
 def build_aggregate(model):

@@ -50,7 +50,7 @@ def get_calendar(email):
 
 def add_subscriber(poll, name, email):
     digest = poll.stored.get_participant(name).key_digest if name else ""
-    subscribe(poll.id, Subscription(email=email, participant_digest=digest, response_count=0, language="en-GB"))
+    subscribe(poll.id, Subscription(email=email, participant_digest=digest, answer_count=0, language="en-GB"))
 
 
 @pytest.fixture(autouse=True)

@@ -138,7 +138,7 @@ def test_organizer_stays_the_owner_of_her_renamed_hours(poll, ann):
 
 @pytest.mark.parametrize("has_visited_before", [False, True])
 @pytest.mark.parametrize("response", [{"free": NINE}, {"week": DORA}], ids=["hours", "week"])
-def test_next_person_at_her_browser_does_not_have_her_response(poll, dora, response, has_visited_before):
+def test_next_person_at_her_browser_does_not_have_her_answer(poll, dora, response, has_visited_before):
     browser = log_in(dora)
     if has_visited_before:
         browser.cookies[KEY_COOKIE] = LAPTOP
@@ -153,7 +153,7 @@ def test_next_person_at_her_browser_does_not_have_her_response(poll, dora, respo
     assert submit_form(browser, f"{poll.path}/people", poll.path, remove="Dora", sure="remove").status_code == 403
 
 
-def test_login_without_the_scope_self_responds_as_a_guest(poll, dora, create_token, can_read):
+def test_login_without_the_scope_self_answers_as_a_guest(poll, dora, create_token, can_read):
     page = save(open_browser(LAPTOP, token=create_token(DORA, Scope.FREEBUSY)), poll.path, name="Dee", free=NINE)
 
     assert (get_owner(poll, "Dee"), can_read(LAPTOP, "Dee")) == (None, True)
@@ -173,7 +173,7 @@ def test_someone_else_gets_the_form_of_a_guest(poll, laptop, dora):
     assert read_form(laptop.post(f"{poll.path}/key", follow=True))["name"] == ["Dora"]  # "Answer as someone else"
 
 
-def test_stale_empty_form_adds_no_second_response(poll, laptop):
+def test_stale_empty_form_adds_no_second_answer(poll, laptop):
     form = read_form(laptop.get(poll.path)) | {"free": NINE}
 
     statuses = [laptop.post(poll.path, form | {"name": name}).status_code for name in ("Dora", "Dora", "Eve")]
@@ -183,7 +183,7 @@ def test_stale_empty_form_adds_no_second_response(poll, laptop):
 
 @pytest.mark.parametrize("is_organizer", [False, True])
 @pytest.mark.parametrize("button", ["claim", "confirmed_week"])
-def test_guest_gives_her_response_to_her_account(poll, ann, dora, *, can_read, button, is_organizer):
+def test_guest_gives_her_answer_to_her_account(poll, ann, dora, *, can_read, button, is_organizer):
     email, token = (ANN, ann) if is_organizer else (DORA, dora)
     save(open_browser(LAPTOP), poll.path, name="Dee", free=NINE)
     browser = open_browser(LAPTOP, token=token)
@@ -207,7 +207,7 @@ def test_saving_under_the_name_of_the_login_claims_nothing(poll, laptop):
 
 
 @pytest.mark.parametrize("button", ["claim", "confirmed_week"])
-def test_user_who_has_responded_claims_no_second_response(poll, laptop, dora, button):
+def test_user_who_has_answered_claims_no_second_answer(poll, laptop, dora, button):
     save(laptop, poll.path, free=NINE)
     browser = open_browser(BEN, token=dora)
     page = browser.get(poll.path)

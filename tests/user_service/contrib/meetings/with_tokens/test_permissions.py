@@ -80,7 +80,7 @@ def build_attendee(email: str, user_id: str = "", hours: Hours | None = None, **
     user = users.get(email)
     answer = Week(owner=Owner(user_id or user.id, email), seen=LocalHours(hours or {}, "UTC"))
     booked = Participant(
-        name=user.name, key_digest=key_digests.of_booked_user(user.id), responded_at=CREATED_AT, answer=answer
+        name=user.name, key_digest=key_digests.of_booked_user(user.id), answered_at=CREATED_AT, answer=answer
     )
     return replace(booked, **changes)
 
@@ -197,7 +197,7 @@ def test_id_of_a_poll_is_not_enough_to_ignore_it_in_a_query() -> None:
     ("origin", "is_open", "deleted", "is_revoked"),
     [(POLL, False, ANN, True), (POLL, False, BOB, False), (POLL, True, ANN, False), (BOOKING, True, ANN, True)],
 )
-def test_without_a_creator_the_key_is_revoked_with_the_user_who_responded_with_it(
+def test_without_a_creator_the_key_is_revoked_with_the_user_who_answered_with_it(
     settings: Any, origin: Any, is_open: bool, deleted: str, is_revoked: bool
 ) -> None:
     settings.IS_OPEN = is_open
@@ -248,13 +248,13 @@ def test_cancellation_shows_only_a_verified_organizer(
 
 def test_unsubscribing_removes_that_address_everywhere_and_no_other() -> None:
     attendees = [build_attendee(email, notification_email=email) for email in (ANN, BOB)]
-    subscriptions = {"subscribers": {ANN: "en", BOB: "en"}, "response_thresholds": {ANN: 3, BOB: 3}}
+    subscriptions = {"subscribers": {ANN: "en", BOB: "en"}, "answer_thresholds": {ANN: 3, BOB: 3}}
     save(build_meeting(*attendees, origin=POLL, **subscriptions))
 
     unsubscribe(EVENT_ID, ANN)
 
     poll = store.get(EVENT_ID)
-    assert (poll.event.subscribers, poll.event.response_thresholds) == ({BOB: "en"}, {BOB: 3})
+    assert (poll.event.subscribers, poll.event.answer_thresholds) == ({BOB: "en"}, {BOB: 3})
     assert [poll.participants[name].notification_email for name in ("ann", "bob")] == ["", BOB]
 
 
@@ -305,7 +305,7 @@ def test_guest_is_not_the_organizer_of_an_event_without_a_creator() -> None:
 
 
 @pytest.mark.parametrize(("old", "expected"), [("old", "new"), (key_digests.REVOKED, key_digests.REVOKED)])
-def test_new_organizer_key_opens_only_the_responses_of_a_valid_old_key(old: str, expected: str) -> None:
+def test_new_organizer_key_opens_only_the_answers_of_a_valid_old_key(old: str, expected: str) -> None:
     meeting = build_meeting(build_attendee(ANN, key_digest=old), build_attendee(BOB, key_digest="own"), key_digest=old)
 
     rekeyed = meeting.with_organizer_key("new").participants
@@ -320,13 +320,13 @@ def test_link_follows_only_a_later_change_of_its_own_email(email: str, sent_at: 
     assert get_current_email(event, email, sent_at) == recipient
 
 
-def test_response_of_a_deleted_user_shows_no_email() -> None:
+def test_answer_of_a_deleted_user_shows_no_email() -> None:
     serializer = ParticipantSerializer(build_attendee(BOB, user_id="deleted"))
 
     assert "email" not in serializer.data
 
 
-def test_conflict_outside_the_hours_that_a_user_responded_to_is_not_shown() -> None:
+def test_conflict_outside_the_hours_that_a_user_answered_to_is_not_shown() -> None:
     bob = build_attendee(BOB, hours=replace(POLL, end=12 * 4).hours)
 
     assert get_attendee_conflicts(build_meeting(bob, origin=POLL, slot=BUSY_SLOT), Credentials(key=ORGANIZER_KEY)) == {}
@@ -428,7 +428,7 @@ def test_subscription_is_only_for_the_participant_with_its_key() -> None:
 
 
 def test_guest_can_undo_their_own_decline() -> None:
-    guest = Participant(name="Dan", key_digest=hash_key("own"), responded_at=CREATED_AT, answer=Marks(hours=POLL.hours))
+    guest = Participant(name="Dan", key_digest=hash_key("own"), answered_at=CREATED_AT, answer=Marks(hours=POLL.hours))
     save(build_meeting(origin=POLL, absent_records=(guest,)))
 
     undo_decline(EVENT_ID, "Dan", Credentials(key="own"))

@@ -64,7 +64,7 @@ REOPEN, CANCEL_LAST_DATE = api("DELETE", "/slot"), form("/slot", skip=LAST)
 CHANGES = {
     "reopen": (create_postponed_poll, REOPEN),
     "edit": (create_postponed_poll, REOPEN, api("PATCH", "", {"title": "Tea"})),
-    "respond": (create_postponed_poll, REOPEN, api("PUT", "/people/Dan", {"intervals": []})),
+    "answer": (create_postponed_poll, REOPEN, api("PUT", "/people/Dan", {"intervals": []})),
     "remove a response": (create_postponed_poll, REOPEN, api("DELETE", "/people/Ben")),
     "new personal link": (create_postponed_poll, REOPEN, api("POST", "/people/Ben/key")),
     "new organizer's key": (create_postponed_poll, REOPEN, command("show_event", "{}", "--new-key")),

@@ -27,7 +27,7 @@ pytestmark = pytest.mark.quick
 MORNING = [{"day": "monday", "start": "09:00", "end": "12:00"}]
 LEFT_OUT = "This meeting takes place without you on"
 
-both_responses = pytest.mark.parametrize("response", ["marks", "week"])
+both_answers = pytest.mark.parametrize("answer_kind", ["marks", "week"])
 
 
 @pytest.fixture(autouse=True)
@@ -37,18 +37,18 @@ def new_year(time_machine):
 
 
 @pytest.fixture
-def response():
+def answer_kind():
     return "marks"
 
 
 @pytest.fixture
-def create_poll(api_request, ann, phone, response):
+def create_poll(api_request, ann, phone, answer_kind):
     """Ben can come all morning, and Cleo never."""
 
     def create(**fields):
         poll = Poll(api_request, ann, weekdays=["monday"], **fields)
         poll.call("PUT", "/people/Ben", {"intervals": MORNING})
-        save(phone, poll.path, **({"week": DORA} if response == "week" else {"free": ["monday.09", "monday.10"]}))
+        save(phone, poll.path, **({"week": DORA} if answer_kind == "week" else {"free": ["monday.09", "monday.10"]}))
         return poll
 
     return create
@@ -134,7 +134,7 @@ def test_buffer_keeps_clear_of_meetings_only_within_her_marks(poll, book, put_sl
 # Scheduling
 
 
-@both_responses
+@both_answers
 @pytest.mark.parametrize("fields", [{}, {"if_free": ["Dora"]}], ids=["plain", "if_free"])
 def test_poll_that_needs_a_busy_user_is_rejected(poll, book, put_slot, fields):
     book()
@@ -147,7 +147,7 @@ def test_poll_that_needs_a_busy_user_is_rejected(poll, book, put_slot, fields):
     assert (poll.stored.revision, get_reserved(poll)) == (revision, [])
 
 
-@both_responses
+@both_answers
 def test_series_that_needs_a_busy_user_names_the_dates(poll, book, put_slot):
     book(**at("09:30", "10:30", "01-14"))
 
@@ -156,7 +156,7 @@ def test_series_that_needs_a_busy_user_names_the_dates(poll, book, put_slot):
     assert put_slot(poll, **SERIES, skipped=["2030-01-14"]).status_code == 200
 
 
-@both_responses
+@both_answers
 @pytest.mark.parametrize("fields", [{}, {"if_free": True}, {"if_free": ["Ben"]}], ids=["plain", "true", "others"])
 def test_quorum_meets_without_her_and_her_page_says_so(create_poll, phone, book, put_slot, fields):
     poll = create_poll(min_attendees=1)
@@ -195,7 +195,7 @@ def test_guest_who_cannot_come_blocks_nothing(create_poll, put_slot):
     assert get_reserved(poll) == ["07 09:00-10:00"]
 
 
-@both_responses
+@both_answers
 def test_if_free_false_reserves_regardless(create_poll, book, put_slot):
     poll = create_poll(min_attendees=1)
     book()
@@ -220,7 +220,7 @@ def test_time_stays_unreserved_until_the_meeting_leaves_it(create_poll, book):
     assert get_reserved(poll) == ["07 10:00-11:00"]
 
 
-@pytest.mark.parametrize("response", ["week"])
+@pytest.mark.parametrize("answer_kind", ["week"])
 def test_new_time_zone_of_a_series_reserves_no_time_twice(create_poll, book):
     poll = create_poll(min_attendees=1)
     book("unreserved", **at("10:00", "11:00", "03-11"))
@@ -232,14 +232,14 @@ def test_new_time_zone_of_a_series_reserves_no_time_twice(create_poll, book):
     assert get_reserved(poll) == ["04 10:00-11:00", "25 09:00-10:00"]
 
 
-@both_responses
-def test_response_to_a_scheduled_poll_reserves_no_time_twice(poll, create_token, book, response):
+@both_answers
+def test_answer_to_a_scheduled_poll_reserves_no_time_twice(poll, create_token, book, answer_kind):
     admin = create_token(ANN, Scope.WRITE_USERS)
     poll.call("PUT", "/people/Dora", {"intervals": []}, admin)
     book(**at("09:00", "10:00", "01-14"))
     poll.schedule(**SERIES, if_free=False)
 
-    if response == "week":
+    if answer_kind == "week":
         poll.call("PUT", "/people/Zed", {"email": DORA}, admin)
     else:
         poll.call("PUT", "/people/Dora", {"intervals": MORNING}, admin)
@@ -282,8 +282,8 @@ def test_meeting_that_moves_into_her_marks_takes_no_unchecked_time(poll, book, p
     assert get_reserved(poll) == []
 
 
-@both_responses
-def test_responses_are_the_same_whatever_she_does_outside_her_response(poll, book, put_slot, query):
+@both_answers
+def test_responses_are_the_same_whatever_she_does_outside_her_answer(poll, book, put_slot, query):
     def ask():
         slots = (at("11:30", "12:30"), at("13:00", "14:00"))
         return query(poll), [(each.status_code, each.json()["detail"]) for each in (put_slot(poll, **s) for s in slots)]
@@ -348,7 +348,7 @@ def test_added_hours_become_hers_when_she_saves(poll, phone, book, query):
 # Undoing a decline
 
 
-@both_responses
+@both_answers
 @pytest.mark.parametrize("slot", [SLOT, at("13:00", "14:00")], ids=["in her hours", "outside the poll"])
 def test_undo_is_rejected_only_while_the_time_is_taken(api_request, poll, *, root, dora, phone, book, slot):
     poll.schedule(**slot, if_free=False)
@@ -397,14 +397,14 @@ def break_calendar(dora, settings):
     return upload
 
 
-@pytest.mark.parametrize(("response", "status"), [("week", 409), ("marks", 200)])
+@pytest.mark.parametrize(("answer_kind", "status"), [("week", 409), ("marks", 200)])
 def test_unread_time_is_not_free_unless_she_marked_it(poll, put_slot, break_calendar, status):
     break_calendar()
 
     assert put_slot(poll).status_code == status
 
 
-@pytest.mark.parametrize("response", ["week"])
+@pytest.mark.parametrize("answer_kind", ["week"])
 def test_unread_time_keeps_her_meeting_and_her_undo(poll, dora, phone, break_calendar):
     poll.schedule()
     break_calendar()
@@ -474,7 +474,7 @@ def test_restored_date_is_reserved_twice_only_after_a_confirmation(poll, book):
     assert (browser.post(url, read_form(page)).status_code, len(get_reserved(poll))) == (302, 3)
 
 
-@both_responses
+@both_answers
 def test_each_of_20_races_of_a_booking_against_schedule_gives_one_meeting(poll, root):
     booker, body, start = open_browser(token=root), {"title": "Race", "attendees": [DORA], **SLOT}, Barrier(2)
 

@@ -154,7 +154,7 @@ def test_waiting_email_keeps_its_news_about_other_attendees(office, path):
     assert "Cleo" not in email.text
 
 
-def test_waiting_count_of_responses_is_dropped_if_it_has_become_wrong(office):
+def test_waiting_count_of_answers_is_dropped_if_it_has_become_wrong(office):
     path = office.create_poll()
     subscriptions.subscribe(path.rpartition("/")[2], Subscription(office.emails["Ann"], "", 3, "en-GB"))
     reject_emails_to_ann(office)

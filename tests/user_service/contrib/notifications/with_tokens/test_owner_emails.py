@@ -61,7 +61,7 @@ hours_or_week = pytest.mark.parametrize("poll", [{"free": NINE}, {"week": DORA}]
 
 def add_subscriber(poll, name, email):
     digest = poll.stored.get_participant(name).key_digest if name else ""
-    subscribe(poll.id, Subscription(email=email, participant_digest=digest, response_count=0, language="en"))
+    subscribe(poll.id, Subscription(email=email, participant_digest=digest, answer_count=0, language="en"))
 
 
 def get_text(email):
@@ -108,7 +108,7 @@ def test_user_without_a_week_reads_the_time_zone_of_her_answer(
     assert ["Tokyo" in text and "18:00" in text for text in texts] == [True, True, True]
 
 
-def test_invitation_has_the_language_in_which_she_has_responded(api_request, ann, dora, take_emails):
+def test_invitation_has_the_language_in_which_she_has_answered(api_request, ann, dora, take_emails):
     poll, browser = Poll(api_request, ann), open_browser(token=dora)
     browser.defaults["HTTP_ACCEPT_LANGUAGE"] = "de"
     save(browser, poll.path, free=NINE)

@@ -59,7 +59,7 @@ def test_saving_in_an_older_tab_keeps_its_participant(visitor: Client, path: str
 
 
 @pytest.mark.parametrize(("query", "name"), [("?person=Ann", "Ann"), ("?person=Ann", NAME), (QUERY, NAME)])
-def test_request_without_a_previous_name_changes_no_response(visitor: Client, path: str, query: str, name: str) -> None:
+def test_request_without_a_previous_name_changes_no_answer(visitor: Client, path: str, query: str, name: str) -> None:
     token = read_form(visitor.get(path))["csrfmiddlewaretoken"]
     data = {"csrfmiddlewaretoken": token, "name": name, "timezone": "Europe/Berlin", "free": f"{DAY}.12"}
 

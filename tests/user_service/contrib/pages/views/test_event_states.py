@@ -53,7 +53,7 @@ def test_guest_sees_the_public_link_first(organizer: Client, guest: Client) -> N
 
 
 @pytest.mark.quick
-def test_organizer_who_has_not_responded_sees_the_results_first(organizer: Client, guest: Client) -> None:
+def test_organizer_who_has_not_answered_sees_the_results_first(organizer: Client, guest: Client) -> None:
     def are_results_first(browser: Client) -> bool:
         page = fetch_page(browser, path)
         return '<details class="own">' in page or page.index('id="group"') < page.index('id="answer"')
@@ -77,7 +77,7 @@ def test_share_text_names_the_participants(organizer: Client, guest: Client) -> 
         assert 'data-tell="Dinner: Ann and Ben &amp; Co have answered. Who is missing?"' in fetch_page(browser, path)
 
 
-def test_empty_response_shows_a_warning(organizer: Client, guest: Client) -> None:
+def test_empty_answer_shows_a_warning(organizer: Client, guest: Client) -> None:
     path = create(organizer)
 
     save(guest, path, "Ben")
@@ -88,7 +88,7 @@ def test_empty_response_shows_a_warning(organizer: Client, guest: Client) -> Non
     assert "<b>Saved: no time suits Ben.</b>" in fetch_page(organizer, f"{path}{corrected['Location']}")
 
 
-def test_scheduled_event_has_no_response_form(organizer: Client, guest: Client) -> None:
+def test_scheduled_event_has_no_answer_form(organizer: Client, guest: Client) -> None:
     path = create(organizer, min_attendees="5")
     save(organizer, path, "Ann", f"{DAY}.09")
     save(guest, path, "Ben", f"{DAY}.09")
@@ -108,7 +108,7 @@ def test_scheduled_event_has_no_response_form(organizer: Client, guest: Client) 
         assert f'"og:description" content="Scheduled: {DAY:%a %-d %b}, 12:30 to 13:30 (Europe/Berlin time)"' in page
 
 
-def test_past_event_has_no_response_form(organizer: Client, guest: Client, time_machine: TimeMachineFixture) -> None:
+def test_past_event_has_no_answer_form(organizer: Client, guest: Client, time_machine: TimeMachineFixture) -> None:
     path = create(organizer, min_attendees="5")
     save(organizer, path, "Ann", f"{DAY}.09")
     save(guest, path, "Ben", f"{DAY}.09")
@@ -173,12 +173,10 @@ def test_saving_again_keeps_selected_past_hours(
     assert guest.post(path, form | {"name": "Ben"}).status_code == 302
 
     saved = api_request("GET", person, key=key).json()
-    assert get_response_intervals(saved["intervals"], saved["timezone"]) == get_response_intervals(
-        stored, "Europe/Berlin"
-    )
+    assert get_answer_intervals(saved["intervals"], saved["timezone"]) == get_answer_intervals(stored, "Europe/Berlin")
 
 
-def get_response_intervals(intervals: list[dict[str, Any]], zone: str) -> list[tuple[datetime, datetime, bool]]:
+def get_answer_intervals(intervals: list[dict[str, Any]], zone: str) -> list[tuple[datetime, datetime, bool]]:
     """Return the intervals of a response in UTC."""
     return [
         (
@@ -219,7 +217,7 @@ def test_marks_on_dates_prevent_a_switch_to_weekdays_but_marks_on_weekdays_do_no
     assert edit(weekly) == 400
 
 
-def test_update_needs_confirmation_if_it_outdates_responses_or_the_schedule(organizer: Client, guest: Client) -> None:
+def test_update_needs_confirmation_if_it_outdates_answers_or_the_schedule(organizer: Client, guest: Client) -> None:
     path = create(organizer, kind="weekdays", dates=[], weekdays=["monday"])
     save(guest, path, "Ben", "monday.09")
     change = f"{path}/change"
@@ -278,7 +276,7 @@ def test_stale_edit_form_is_saved_only_after_it_has_shown_the_newer_values(organ
     assert [stored[name] for name in ("title", "place", "dates", "start")] == ["Lunch", "Room 4", [str(DAY)], "09:00"]
 
 
-def test_rejected_response_unmarks_nothing_that_its_new_grid_lacks(organizer: Client, guest: Client) -> None:
+def test_rejected_answer_unmarks_nothing_that_its_new_grid_lacks(organizer: Client, guest: Client) -> None:
     path = create(organizer)
     save(guest, path, "Ben", f"{DAY}.09", f"{DAY}.10")
     old = read_form(guest.get(path))
@@ -518,7 +516,7 @@ def test_update_that_conflicts_with_stored_fields_shows_an_error(organizer: Clie
 
 
 @pytest.mark.quick
-def test_edit_link_of_the_organizer_shows_guests_their_own_response(organizer: Client, guest: Client) -> None:
+def test_edit_link_of_the_organizer_shows_guests_their_own_answer(organizer: Client, guest: Client) -> None:
     path = create(organizer)
     save(organizer, path, "Ann", f"{DAY}.12")
     save(guest, path, "Ben", f"{DAY}.09", f"{DAY}.10")
@@ -528,7 +526,7 @@ def test_edit_link_of_the_organizer_shows_guests_their_own_response(organizer: C
     assert read_form(Client().get(f"{path}?person=Ann"))["name"] == [""]
 
 
-def test_rejected_response_is_shown_in_the_submitted_time_zone(organizer: Client, guest: Client, ann: Any) -> None:
+def test_rejected_answer_is_shown_in_the_submitted_time_zone(organizer: Client, guest: Client, ann: Any) -> None:
     path = create(organizer)
     form = read_form(guest.get(path)) | {"free": [f"{DAY}.11"]}
     change = read_form(organizer.get(f"{path}/change"))

@@ -178,7 +178,7 @@ def test_event_can_have_weekdays_instead_of_dates(organizer: Client, api_request
     assert 'aria-label="Friday 23:00"' in organizer.get(path).content.decode()
 
 
-def test_returning_guest_sees_their_response(organizer: Client, guest: Client) -> None:
+def test_returning_guest_sees_their_answer(organizer: Client, guest: Client) -> None:
     path = create(organizer)
 
     saved = save(guest, path, "Ben", f"{DAY}.09", f"{DAY}.10/3", f"{DAY}.11/0/12")
@@ -191,7 +191,7 @@ def test_returning_guest_sees_their_response(organizer: Client, guest: Client) -
     assert read_form(organizer.get(path))["name"] == [""]
 
 
-def test_response_can_be_submitted_twice(organizer: Client, guest: Client) -> None:
+def test_answer_can_be_submitted_twice(organizer: Client, guest: Client) -> None:
     path = create(organizer)
     form = read_form(guest.get(path)) | {"name": "Ben"}
 
@@ -226,7 +226,7 @@ def test_name_can_be_corrected(organizer: Client, guest: Client, api_request: An
 
 
 @pytest.mark.quick
-def test_personal_link_opens_the_response_in_another_browser(organizer: Client, guest: Client) -> None:
+def test_personal_link_opens_the_answer_in_another_browser(organizer: Client, guest: Client) -> None:
     path = create(organizer)
     save(guest, path, "Ben", f"{DAY}.09")
     link = re.search(r'value="([^"]+#\w{24})"', guest.get(path).content.decode())
@@ -258,7 +258,7 @@ def test_organizer_without_a_login_cannot_add_a_namesake(organizer: Client) -> N
     assert read_form(organizer.get(f"{url}Dora"))["free"] == [f"{DAY}.09"]
 
 
-def test_organizer_can_edit_a_response_renew_a_link_and_remove_a_guest(organizer: Client, guest: Client) -> None:
+def test_organizer_can_edit_a_answer_renew_a_link_and_remove_a_guest(organizer: Client, guest: Client) -> None:
     path = create(organizer)
     save(guest, path, "Ben", f"{DAY}.09")
 
@@ -327,22 +327,22 @@ def test_times_are_converted_to_the_time_zone_of_the_visitor(organizer: Client, 
 
 
 @pytest.mark.quick
-def test_user_can_respond_with_their_weekly_availability(organizer: Client, ann: Any, api_request: Any) -> None:
+def test_user_can_answer_with_their_weekly_availability(organizer: Client, ann: Any, api_request: Any) -> None:
     path = create(organizer, dates=[str(DAY + timedelta(days=after)) for after in range(7)])
     organizer.cookies["w2meet_email"] = ann["email"]
     assert f'<button class="quiet" name="week" value="{ann["email"]}">' in organizer.get(path).content.decode()
 
     assert save(organizer, path, "", week=ann["email"]).status_code == 302
 
-    def responds_with_weekly_availability() -> bool:
+    def answers_with_weekly_availability() -> bool:
         return bool(api_request("GET", path.replace("event", "events")).json()["people"][0]["is_user"])
 
     assert "Your week answers for you" in organizer.get(path).content.decode()
     form = read_form(organizer.get(path))
     organizer.post(path, form)
-    assert responds_with_weekly_availability()
+    assert answers_with_weekly_availability()
     organizer.post(path, form | {"free": form["free"][1:]})
-    assert not responds_with_weekly_availability()
+    assert not answers_with_weekly_availability()
     assert read_form(organizer.get(path))["free"] == form["free"][1:]
 
 
@@ -425,7 +425,7 @@ def test_event_opens_in_the_week_in_which_dst_skips_its_only_hour(
     assert organizer.get(path).status_code == 200
 
 
-def test_response_is_outdated_for_days_that_were_added_or_never_shown(organizer: Client) -> None:
+def test_answer_is_outdated_for_days_that_were_added_or_never_shown(organizer: Client) -> None:
     """The participant has not declined these days. The form submits which days were shown; see painter.js."""
     path = create(organizer, dates=[str(DAY), str(DAY + timedelta(days=9))])
     [first, second] = read_form(organizer.get(path))["asked"]

@@ -70,11 +70,11 @@ def test_participants_are_shown_a_typical_week(api_request, create_event, settin
 
 
 @pytest.mark.quick
-def test_organizer_sees_what_a_guest_abroad_has_marked(api_request, create_event, respond) -> None:
+def test_organizer_sees_what_a_guest_abroad_has_marked(api_request, create_event, answer) -> None:
     """Saving it again must not move it by an hour."""
     with time_machine.travel("2032-03-10T12:00:00Z", tick=False):
         event = create_event(dates=None, weekdays=["tuesday"], start="14:00", end="20:00")
-        respond(event, "Nia", {"day": "tuesday", "start": "09:00", "end": "10:00"}, timezone="America/New_York")
+        answer(event, "Nia", {"day": "tuesday", "start": "09:00", "end": "10:00"}, timezone="America/New_York")
         page, browser = event.path.replace("events", "event"), Client(HTTP_HOST="localhost")
         browser.post(f"{page}/key", {"key": event.key})
 

@@ -30,7 +30,7 @@ def list_titles(polls, bob):
     return list_titles
 
 
-def test_start_page_lists_his_responses_on_any_device_until_they_are_no_longer_his(polls, list_titles):
+def test_start_page_lists_his_answers_on_any_device_until_they_are_no_longer_his(polls, list_titles):
     assert list_titles("/start") == ["Lunch", "<b>Retro", "Party"]
 
     polls[0].call("DELETE", "/people/Bob")
@@ -57,7 +57,7 @@ def test_nobody_else_learns_the_links_of_his_polls(root, list_titles, settings):
     assert list_titles(WEEK_PAGE) == list_titles("/start") == []
 
 
-def test_worker_adds_the_responses_that_an_earlier_release_has_stored(list_titles):
+def test_worker_adds_the_answers_that_an_earlier_release_has_stored(list_titles):
     store.delete_user_polls(users.get(BOB).id)
     assert list_titles("/start") == []
 

@@ -26,10 +26,10 @@ def test_guest_who_declines_under_the_login_of_a_participant_gets_their_own_undo
     assert set(poll.stored.participants) == {"ben", "bob", "cleo"}
 
 
-@pytest.mark.parametrize("has_responded", [False, True])
-def test_guest_gets_their_undo_instead_of_the_controls_of_a_logged_in_organizer(poll, ann, has_responded):
-    if has_responded:
-        poll.respond("Ann", poll.key)
+@pytest.mark.parametrize("has_answered", [False, True])
+def test_guest_gets_their_undo_instead_of_the_controls_of_a_logged_in_organizer(poll, ann, has_answered):
+    if has_answered:
+        poll.answer("Ann", poll.key)
     poll.schedule()
     poll.decline("Ben", BEN)
     browser = open_browser(token=ann)
@@ -65,7 +65,7 @@ def test_no_undo_is_offered_after_the_meeting(poll, time_machine):
     assert "I can come after all" not in text
 
 
-def test_no_undo_is_offered_while_the_organizer_responds_for_someone_else(poll, ann):
+def test_no_undo_is_offered_while_the_organizer_answers_for_someone_else(poll, ann):
     poll.schedule()
     poll.decline("Ben", BEN)
 
@@ -79,7 +79,7 @@ def test_guest_whom_the_organizer_adds_again_has_not_declined(poll):
     poll.schedule()
     poll.decline("Ben", BEN)
 
-    poll.respond("BEN", poll.key)
+    poll.answer("BEN", poll.key)
 
     assert poll.stored.absent_participants == {}
 

@@ -43,7 +43,7 @@ def test_cancellation_outlasts_changes_and_its_own_time(poll, time_machine):
     for _ in range(2):
         poll.call("DELETE", "/slot")
     poll.call("PATCH", "", {"title": "Brunch", "end": "13:00"})
-    poll.respond("Dan", "d" * 24)
+    poll.answer("Dan", "d" * 24)
     time_machine.move_to("2030-01-08T00:00:00Z")
 
     assert CANCELED in read_page(poll)

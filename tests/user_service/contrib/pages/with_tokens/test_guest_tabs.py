@@ -63,7 +63,7 @@ def poll(request, api_request, ann, dora, time_machine):
 
 def subscribe_participant(poll, name, email):
     digest = poll.stored.get_participant(name).key_digest
-    subscribe(poll.id, Subscription(email=email, participant_digest=digest, response_count=0, language="en"))
+    subscribe(poll.id, Subscription(email=email, participant_digest=digest, answer_count=0, language="en"))
 
 
 def read_controls(page):
@@ -142,7 +142,7 @@ def test_removal_by_the_organizer_is_no_decline(poll, ann, tab, query, name):
 @pytest.mark.parametrize(
     ("login", "person", "name"), [(ANN, "Cleo", "Cleo"), (ANN, "", "Eve"), (ANN, "Eve", "Eve"), (DORA, "Dora", "Dora")]
 )
-def test_login_edits_another_response_and_never_that_of_the_guest(poll, create_token, tab, login, person, name):
+def test_login_edits_another_answer_and_never_that_of_the_guest(poll, create_token, tab, login, person, name):
     browser, ben = open_browser(BEN, token=create_token(login)), poll.stored.participants["ben"]
     form = read_form(browser.get(poll.path, {"person": person} | tab))
 
@@ -171,8 +171,8 @@ def test_tab_of_a_guest_removes_the_key_of_the_logged_in_organizer(poll, ann):
 
 
 @pytest.mark.parametrize("button", ["I’m the organizer", "Use my week"])
-def test_organizer_who_has_responded_before_logging_in_reaches_her_controls(poll, ann, button):
-    poll.respond("Ann", OTHER_KEY)
+def test_organizer_who_has_answered_before_logging_in_reaches_her_controls(poll, ann, button):
+    poll.answer("Ann", OTHER_KEY)
     browser = open_browser(OTHER_KEY, token=ann)
     page = browser.get(poll.path)
     assert button in read_text(page)
@@ -186,8 +186,8 @@ def test_organizer_who_has_responded_before_logging_in_reaches_her_controls(poll
 
 
 @pytest.mark.parametrize("was_open", [False, True])
-def test_form_for_a_removed_participant_saves_no_response_of_the_organizer(poll, ann, was_open):
-    poll.respond("Ann", poll.key)
+def test_form_for_a_removed_participant_saves_no_answer_of_the_organizer(poll, ann, was_open):
+    poll.answer("Ann", poll.key)
     browser, url = open_browser(BEN, token=ann), f"{poll.path}?person=Cleo"
     open_page = browser.get(url)
     poll.call("DELETE", "/people/Cleo")
@@ -203,8 +203,8 @@ def test_form_for_a_removed_participant_saves_no_response_of_the_organizer(poll,
 @pytest.mark.parametrize("is_open", [False, True])
 def test_email_form_names_its_person_and_stays_with_them(poll, settings, is_open):
     settings.IS_OPEN = is_open
-    poll.respond("<i>Eve", OTHER_KEY)
-    poll.respond("Dan", poll.key)  # he has typed into the organizer's form
+    poll.answer("<i>Eve", OTHER_KEY)
+    poll.answer("Dan", poll.key)  # he has typed into the organizer's form
     guest, organizer = (open_browser(key).get(poll.path) for key in (OTHER_KEY, poll.key))
 
     assert "These emails are for <i>Eve. Your email" in read_text(guest)
@@ -222,7 +222,7 @@ def test_email_form_warns_of_replacing_an_address_without_showing_it(poll):
 
 
 @pytest.mark.parametrize("login", [ANN, DORA])
-def test_guest_who_removes_their_response_gets_a_blank_form_instead_of_that_of_the_login(poll, create_token, login):
+def test_guest_who_removes_their_answer_gets_a_blank_form_instead_of_that_of_the_login(poll, create_token, login):
     browser = open_browser(BEN, token=create_token(login))
 
     page = press(browser, press(browser, browser.get(poll.path), "Remove my answer"), "Remove my answer")
@@ -294,7 +294,7 @@ def test_login_still_identifies_the_attendee_of_a_booking_beside_a_key(api_reque
 @pytest.mark.parametrize("poll", STATES, indirect=True)
 def test_switch_to_the_logged_in_organizer_is_at_the_top_and_only_there(poll, create_token, button):
     if button == "I’m Ann":
-        poll.respond("Ann", poll.key)
+        poll.answer("Ann", poll.key)
     browser = open_browser(BEN, token=create_token(ANN))
 
     page = browser.get(poll.path)
@@ -304,7 +304,7 @@ def test_switch_to_the_logged_in_organizer_is_at_the_top_and_only_there(poll, cr
     assert "Edit poll" in read_text(press(browser, page, button))
 
 
-def test_other_switches_stay_in_the_response_form(poll, dora):
+def test_other_switches_stay_in_the_answer_form(poll, dora):
     form = read_markup(open_browser(BEN, poll.key, token=dora).get(poll.path)).partition('id="answer"')[2]
 
     assert re.findall("I’m (the organizer|Dora)", form) == ["the organizer", "Dora"]

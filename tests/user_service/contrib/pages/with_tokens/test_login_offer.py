@@ -23,7 +23,7 @@ def poll(api_request, ann):
 
 
 @pytest.mark.parametrize("state", ["open", "scheduled", "a series"])
-def test_login_returns_to_her_response(api_request, ann, dora, state, time_machine):
+def test_login_returns_to_her_answer(api_request, ann, dora, state, time_machine):
     poll = Poll(api_request, ann, **get_poll_fields(state))
     save(open_browser(token=dora), poll.path)
     poll.advance_to(state, time_machine)

@@ -113,7 +113,7 @@ def test_open_access_says_that_hours_reserve_nothing(new_poll, dora, settings, r
     assert reserved() == []
 
 
-def test_older_response_becomes_hers_when_she_claims_it(new_poll, laptop, reserved):
+def test_older_answer_becomes_hers_when_she_claims_it(new_poll, laptop, reserved):
     save(open_browser(LAPTOP), new_poll.path, name="Dora", free=NINE)
 
     save(laptop, new_poll.path, claim="1")
@@ -215,7 +215,7 @@ def test_whole_day_is_reserved_in_her_time_zone(api_request, ann, dora, laptop, 
     assert reserved() == []
 
 
-def test_unmarked_hours_do_not_free_her_second_response(poll, root, reserved):
+def test_unmarked_hours_do_not_free_her_second_answer(poll, root, reserved):
     poll.call("PUT", "/people/Zed", {"email": DORA}, root)
 
     poll.schedule_anyway(**at("11:00", "12:00"))

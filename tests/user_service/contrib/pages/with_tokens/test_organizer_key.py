@@ -35,7 +35,7 @@ def book(browser: Client) -> str:
     return str(submit_form(browser, BOOKING_URL)["Location"])
 
 
-def respond(browser: Client, path: str, name: str) -> None:
+def answer(browser: Client, path: str, name: str) -> None:
     form = read_form(browser.get(path)) | {"name": name, "free": ["2030-01-07.12"], "sure": "renamed"}
     assert browser.post(path, form, headers=ORIGIN).status_code == 302
 
@@ -162,7 +162,7 @@ def test_next_login_cannot_submit_the_booking_form_again(
     assert api_request("GET", event, ann).json()["title"] == "Retro"
 
 
-def test_logged_in_organizer_responds_and_retries_without_any_key(ann: str, api_request: APIRequest) -> None:
+def test_logged_in_organizer_answers_and_retries_without_any_key(ann: str, api_request: APIRequest) -> None:
     browser = log_in(ann)
     path = create_poll(browser)
     form = read_form(browser.get(f"{path}?person="))
@@ -176,12 +176,12 @@ def test_logged_in_organizer_responds_and_retries_without_any_key(ann: str, api_
 
 def test_namesake_that_is_added_on_another_device_overwrites_nobody(ann: str, lunch: tuple[str, str]) -> None:
     url, phone = f"{lunch[0]}?person=", log_in(ann)
-    respond(log_in(ann), url, "Dora")
+    answer(log_in(ann), url, "Dora")
 
     assert phone.post(url, read_form(phone.get(url)) | {"name": "Dora"}, headers=ORIGIN).status_code == 403
 
 
-def test_cookie_does_not_lead_to_a_response_that_the_organizer_has_entered(
+def test_cookie_does_not_lead_to_a_answer_that_the_organizer_has_entered(
     ann: str, lunch: tuple[str, str], api_request: APIRequest
 ) -> None:
     """Release 1.10 stored an unused key in the cookie, and derived the participant's key from it."""
@@ -190,17 +190,17 @@ def test_cookie_does_not_lead_to_a_response_that_the_organizer_has_entered(
     digest = hashlib.sha256(f"{unused_key} dora".encode()).digest()
     derived_key = "".join("0123456789abcdefghjkmnpqrstvwxyz"[byte % 32] for byte in digest[:24])
 
-    respond(browser, f"{path}?person=", "Dora")
+    answer(browser, f"{path}?person=", "Dora")
 
     for key in (derived_key, *get_keys(browser)):
         assert api_request("GET", f"{path.replace('event', 'events')}/people/Dora", key).status_code == 403
 
 
-def test_taken_name_asks_for_a_login_if_the_response_belongs_to_one(
+def test_taken_name_asks_for_a_login_if_the_answer_belongs_to_one(
     ann: str, bob: str, lunch: tuple[str, str], api_request: APIRequest, settings: Any
 ) -> None:
     path, _ = lunch
-    respond(log_in(ann), path, "Annie")
+    answer(log_in(ann), path, "Annie")
     api_request("PUT", f"{path.replace('event', 'events')}/people/Bob", bob, {"email": BOB})
     api_request("PUT", f"{path.replace('event', 'events')}/people/Cleo", None, {"intervals": []})
 
@@ -219,7 +219,7 @@ def test_new_key_replaces_the_login_after_a_switch_to_open_access(
     ann: str, lunch: tuple[str, str], settings: Any
 ) -> None:
     (path, _), browser = lunch, log_in(ann)
-    respond(browser, path, "Annie")
+    answer(browser, path, "Annie")
     settings.IS_OPEN = True
     assert "open your personal link" in browser.get(f"{path}/change").text
 
@@ -229,10 +229,10 @@ def test_new_key_replaces_the_login_after_a_switch_to_open_access(
     assert read_form(browser.get(path))["before"] == ["Annie"]
 
 
-def test_response_of_the_organizer_belongs_to_their_login(ann: str) -> None:
+def test_answer_of_the_organizer_belongs_to_their_login(ann: str) -> None:
     browser = log_in(ann)
     path = create_poll(browser)
-    respond(browser, path, "Annie")
+    answer(browser, path, "Annie")
 
     submit_form(browser, "/logout", "/login")
 
@@ -240,7 +240,7 @@ def test_response_of_the_organizer_belongs_to_their_login(ann: str) -> None:
     assert read_form(log_in(ann).get(path))["before"] == ["Annie"]
 
 
-def test_guests_who_respond_in_the_organizers_browser_do_not_become_the_organizer(
+def test_guests_who_answer_in_the_organizers_browser_do_not_become_the_organizer(
     ann: str, api_request: APIRequest
 ) -> None:
     browser = log_in(ann)
@@ -248,13 +248,13 @@ def test_guests_who_respond_in_the_organizers_browser_do_not_become_the_organize
     ben = api_request("PUT", f"{path.replace('event', 'events')}/people/Ben", None, {"intervals": []}).json()
     submit_form(browser, f"{path}/key", "/login", key=ben["key"])
 
-    respond(browser, submit_form(browser, f"{path}/key", "/login")["Location"], "Cleo")
+    answer(browser, submit_form(browser, f"{path}/key", "/login")["Location"], "Cleo")
 
     assert read_form(log_in(ann).get(path))["before"] == [""]
     assert "I’m the organizer" in browser.get(path).text
     submit_form(browser, f"{path}/key", "/login", person="")
     assert "I’m the organizer" not in browser.get(path).text
-    respond(browser, path, "Annie")
+    answer(browser, path, "Annie")
     assert read_form(log_in(ann).get(path))["before"] == ["Annie"]
 
 
@@ -265,7 +265,7 @@ def test_guest_stays_a_guest_after_switching_the_time_zone(ann: str) -> None:
 
     page = browser.get(submit_form(browser, f"{path}/key", "/login")["Location"])
     [query] = re.findall(r'href="(\?clock=[^"]*)"', page.text)
-    respond(browser, path + html.unescape(query), "Cleo")
+    answer(browser, path + html.unescape(query), "Cleo")
 
     assert read_form(log_in(ann).get(path))["before"] == [""]
 

@@ -72,7 +72,7 @@ def test_list_names_a_conflict_as_far_as_the_attendee_shares_it(ann: str, bob: s
     assert list_meetings(browse(ann)) == ["Kickoff Mon 7 Jan, 09:00 to 10:00 With Bob"]
 
 
-def test_open_poll_is_listed_with_its_number_of_responses(ann: str, api_request: APIRequest) -> None:
+def test_open_poll_is_listed_with_its_number_of_answers(ann: str, api_request: APIRequest) -> None:
     lunch = {"title": "Lunch", "timezone": "UTC", "dates": ["2030-01-07"], "start": "11:00", "end": "14:00"}
     poll = api_request("POST", "/events", ann, lunch).json()
     assert "have answered" not in browse(ann).get("/start").text

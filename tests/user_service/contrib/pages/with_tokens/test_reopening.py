@@ -49,7 +49,7 @@ def test_confirmation_has_every_declined_name_as_text(api_request, ann, form, la
     poll = Poll(api_request, ann)
     names = ["100% Dan", "%(time)s", "<b>Eve", *(f"Guest {number}" for number in range(7))]
     for name in names:
-        poll.respond(name, BEN)
+        poll.answer(name, BEN)
     poll.schedule()
     for name in names:
         poll.decline(name, BEN)
@@ -60,7 +60,7 @@ def test_confirmation_has_every_declined_name_as_text(api_request, ann, form, la
 
 
 @pytest.mark.parametrize(("fields", "now"), [({}, AFTER_DEADLINE), *CLOSED])
-def test_reopening_and_a_dead_link_promise_a_response_only_if_one_is_possible(
+def test_reopening_and_a_dead_link_promise_a_answer_only_if_one_is_possible(
     api_request, ann, time_machine, fields, now
 ):
     poll, is_open = Poll(api_request, ann, **fields), (fields, now) not in CLOSED
@@ -79,7 +79,7 @@ def test_reopening_and_a_dead_link_promise_a_response_only_if_one_is_possible(
     assert ("Otherwise, answer again." if is_open else "Contact the organizer.") in advice
 
 
-def test_dead_link_of_a_scheduled_poll_advises_no_response(api_request, ann):
+def test_dead_link_of_a_scheduled_poll_advises_no_answer(api_request, ann):
     poll = Poll(api_request, ann)
     poll.schedule()
     poll.call("POST", "/people/Ben/key")

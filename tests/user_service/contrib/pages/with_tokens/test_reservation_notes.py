@@ -265,7 +265,7 @@ def test_whole_day_across_the_date_line_does_not_overlap_the_day_before(api_requ
     assert read_notes(phone, poll.path) == list_marked_titles(phone) == []
 
 
-def test_second_response_of_hers_reserves_without_an_overlap(poll, root, laptop, phone):
+def test_second_answer_of_hers_reserves_without_an_overlap(poll, root, laptop, phone):
     poll.call("PUT", "/people/Zed", {"email": DORA}, root)
 
     for slot in (SLOT, at("11:00", "12:00")):

@@ -60,7 +60,7 @@ def test_organizer_with_a_key_and_a_logged_in_participant_take_turns(poll, bob, 
     assert f'name="{button}" value="Bob"' in press(browser, page, "I’m Bob").text
 
 
-def test_key_of_a_logged_in_organizer_does_not_hide_their_own_response(poll, ann):
+def test_key_of_a_logged_in_organizer_does_not_hide_their_own_answer(poll, ann):
     poll.call("PUT", "/people/Ann", {"email": ANN}, key=ann)
 
     assert "Ann (you)" in read_text(open_browser(poll.key, token=ann).get(poll.path))
@@ -87,7 +87,7 @@ def test_name_alone_does_not_switch_to_a_declined_guest(poll):
 
 
 @pytest.mark.parametrize("access", ["open", "token", "login"])
-def test_guest_responds_before_the_organizer_and_gets_their_own_link(poll, access, settings, ann):
+def test_guest_answers_before_the_organizer_and_gets_their_own_link(poll, access, settings, ann):
     settings.IS_OPEN = access == "open"
     browser = open_browser(token=ann) if access == "login" else open_browser(poll.key)
     page = browser.get(poll.path)

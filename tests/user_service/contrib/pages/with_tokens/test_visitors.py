@@ -20,7 +20,7 @@ from user_service.contrib.events.services import answering, participants
 from user_service.contrib.events.services.events import renew_organizer_key
 from user_service.contrib.meetings import store
 from user_service.contrib.meetings.exceptions import KeyRequired, NameTaken, OrganizerCannotDecline, UnknownParticipant
-from user_service.contrib.meetings.models import CanceledMeeting, ResponseInput, change_rules
+from user_service.contrib.meetings.models import AnswerInput, CanceledMeeting, change_rules
 from user_service.contrib.meetings.permissions import REQUESTS_PER_MINUTE, Credentials, RateLimit
 from user_service.contrib.meetings.services import ownership
 from user_service.contrib.pages import authentication, key_policy
@@ -47,7 +47,7 @@ def poll(api_request: APIRequest, ann: str) -> str:
     """The id of Ann's poll, to which the guests Cleo and Dan have responded. Cleo has corrected her name from Clio."""
     event_id: str = api_request("POST", "/events", ann, LUNCH).json()["id"]
     for name, key in (("Clio", CLEO), ("Cleo", CLEO), ("Dan", DAN)):
-        answering.save_edited_response(event_id, name, ResponseInput(), Credentials(key))
+        answering.save_edited_answer(event_id, name, AnswerInput(), Credentials(key))
     return event_id
 
 
@@ -114,7 +114,7 @@ def test_user_and_guest_take_turns_in_one_browser(poll: str, bob: str) -> None:
     assert "Remove my answer" in visit(DAN, CLEO).post(f"{path}/people", {"remove": "Cleo"}).text
 
 
-def test_stranger_gets_no_personal_link_and_responds_only_for_themselves(poll: str) -> None:
+def test_stranger_gets_no_personal_link_and_answers_only_for_themselves(poll: str) -> None:
     browser, path = visit(STRANGER), f"/event/{poll}"
     assert STRANGER not in browser.get(path).text
 
@@ -161,7 +161,7 @@ def test_organizer_is_not_taken_for_someone_who_has_declined_with_their_key(
 ) -> None:
     key = renew_organizer_key(poll)
     holder = ownership.Holder(key_digest=store.get(poll).event.key_digest)
-    answering.save_edited_response(poll, "Eve", ResponseInput(), Credentials(key), holder=holder)
+    answering.save_edited_answer(poll, "Eve", AnswerInput(), Credentials(key), holder=holder)
     api_request("PUT", f"/events/{poll}/slot", ann, SLOT)
     declined = store.update(poll, lambda old: change_rules.withdraw(old, old.participants["eve"])).new
     assert declined.event.has_organizer_key(declined.absent_participants["eve"])
@@ -216,7 +216,7 @@ def test_participant_sees_no_controls_of_the_organizer(poll: str, ann: str, api_
     assert visit(CLEO).get(f"/event/{poll}?another").context["is_time_fixed"]
 
 
-def test_organizer_overwrites_no_response_by_accident(poll: str, ann: str) -> None:
+def test_organizer_overwrites_no_answer_by_accident(poll: str, ann: str) -> None:
     browser, path, form = visit(token=ann), f"/event/{poll}", {"timezone": "UTC"}
     browser.post(path, form | {"name": "Ann"})
 
@@ -227,7 +227,7 @@ def test_organizer_overwrites_no_response_by_accident(poll: str, ann: str) -> No
     assert set(store.get(poll).participants) == {"ann", "cleo", "dan", "max"}
 
 
-def test_guest_has_a_key_before_responding_but_cannot_subscribe_yet(poll: str) -> None:
+def test_guest_has_a_key_before_answering_but_cannot_subscribe_yet(poll: str) -> None:
     browser, path = visit(), f"/event/{poll}"
 
     browser.get(path)
@@ -237,14 +237,14 @@ def test_guest_has_a_key_before_responding_but_cannot_subscribe_yet(poll: str) -
     assert browser.post(f"{path}/key")["Location"] == f"{path}?switched"
 
 
-def test_key_opens_each_of_its_responses(poll: str) -> None:
-    answering.save_response(poll, "Eve", ResponseInput(), Credentials(DAN))
+def test_key_opens_each_of_its_answers(poll: str) -> None:
+    answering.save_answer(poll, "Eve", AnswerInput(), Credentials(DAN))
 
     for name in ("Dan", "Eve"):
         assert visit(DAN).get(f"/event/{poll}?person={name}").context["participant"].name == name
 
 
-def test_changed_response_gets_no_new_key(poll: str, ann: str, api_request: APIRequest) -> None:
+def test_changed_answer_gets_no_new_key(poll: str, ann: str, api_request: APIRequest) -> None:
     changed = api_request("PUT", f"/events/{poll}/people/Cleo", ann, {"intervals": []})
 
     assert (changed.status_code, changed.json().get("key")) == (200, None)
@@ -252,20 +252,20 @@ def test_changed_response_gets_no_new_key(poll: str, ann: str, api_request: APIR
 
 def test_participant_can_neither_add_others_nor_renew_a_key(poll: str) -> None:
     with pytest.raises(PermissionDenied):
-        answering.add_participant(poll, "Eve", ResponseInput(), Credentials(CLEO))
+        answering.add_participant(poll, "Eve", AnswerInput(), Credentials(CLEO))
     with pytest.raises(PermissionDenied):
         participants.renew_participant_key(poll, "Cleo", Credentials(CLEO))
 
 
-def test_rename_reaches_only_the_response_that_the_form_showed(poll: str) -> None:
-    answering.save_response(poll, "Eve", ResponseInput(), Credentials(DAN))  # one key for two responses
+def test_rename_reaches_only_the_answer_that_the_form_showed(poll: str) -> None:
+    answering.save_answer(poll, "Eve", AnswerInput(), Credentials(DAN))  # one key for two responses
 
     with pytest.raises(NameTaken):
-        answering.save_edited_response(poll, "Dan", None, Credentials(DAN), "Eve")
+        answering.save_edited_answer(poll, "Dan", None, Credentials(DAN), "Eve")
     with pytest.raises(UnknownParticipant):
-        answering.save_edited_response(poll, "Max", None, Credentials(renew_organizer_key(poll)), "Removed")
-    answering.save_edited_response(poll, "Eva", None, Credentials(DAN), "Eve")
-    answering.save_edited_response(poll, "Cleopatra", None, Credentials(CLEO), "Dan")
+        answering.save_edited_answer(poll, "Max", None, Credentials(renew_organizer_key(poll)), "Removed")
+    answering.save_edited_answer(poll, "Eva", None, Credentials(DAN), "Eve")
+    answering.save_edited_answer(poll, "Cleopatra", None, Credentials(CLEO), "Dan")
 
     assert set(store.get(poll).participants) == {"cleopatra", "dan", "eva"}
 
@@ -282,7 +282,7 @@ def test_only_whoever_has_declined_gets_their_emails_back(
     organizer = Credentials(renew_organizer_key(poll), authenticate_token(root))
 
     for name, email, is_subscribed in (("Eve", "", False), ("Ann", ANN, False), ("Cleo", "", True), ("Bob", BOB, True)):
-        saved = answering.save_response(poll, name, ResponseInput(email=email), organizer)
+        saved = answering.save_answer(poll, name, AnswerInput(email=email), organizer)
         assert bool(saved.participant.notification_email) == is_subscribed, name
 
 
@@ -318,17 +318,17 @@ def test_link_in_an_email_cannot_decline_for_the_organizer(series: str) -> None:
         participants.remove_participant(series, "Ann", Credentials(notification_email=ANN))
 
 
-def test_link_in_an_email_cannot_delete_a_response_while_no_time_is_scheduled(poll: str) -> None:
+def test_link_in_an_email_cannot_delete_a_answer_while_no_time_is_scheduled(poll: str) -> None:
     store.update(poll, lambda old: old.map_participants(lambda other: replace(other, notification_email=BOB)))
 
     with pytest.raises(Conflict):
         update_attendance(RequestFactory().post("/", {"remove": "Cleo"}), poll, BOB)
 
 
-def test_sharing_rule_does_not_restrict_responses_without_logins(bob: str, api_request: APIRequest) -> None:
+def test_sharing_rule_does_not_restrict_answers_without_logins(bob: str, api_request: APIRequest) -> None:
     assert api_request("PUT", f"/users/{BOB}/sharing", bob, {"rule": "nobody"}).status_code == 200
 
-    assert ownership.get_responding_user(BOB, Credentials(caller=ADMINISTRATOR)).email == BOB
+    assert ownership.get_answering_user(BOB, Credentials(caller=ADMINISTRATOR)).email == BOB
 
 
 def test_link_in_an_email_declines_for_nobody_but_its_recipient(series: str) -> None:

@@ -143,8 +143,8 @@ def test_deletion_after_a_change_leaves_neither_address(team: Team, primaries: P
     assert primaries.find(BOB) == primaries.find(ROBERT) == primaries.find(BOB_NAME) == []
 
 
-def test_organizer_is_told_of_enough_responses_at_the_new_address(team: Team, receive_emails: Any) -> None:
-    subscription = Subscription(BOB, participant_digest="", response_count=1, language="en")
+def test_organizer_is_told_of_enough_answers_at_the_new_address(team: Team, receive_emails: Any) -> None:
+    subscription = Subscription(BOB, participant_digest="", answer_count=1, language="en")
     subscriptions.subscribe(team.only_organized.rpartition("/")[2], subscription)
     change_email()
 

@@ -335,7 +335,7 @@ def cancel_booking(office: Office) -> SlowWrite:
     return SlowWrite(partial(office.send, "DELETE", "/bookings/talk"), lambda: not booking.is_stored())
 
 
-def respond(office: Office) -> SlowWrite:
+def answer(office: Office) -> SlowWrite:
     poll = office.create_poll()
     return SlowWrite(
         partial(office.send, "PUT", f"{poll}/people/Bob", {"email": BOB}), lambda: office.get_names(poll) == ["Bob"]
@@ -361,7 +361,7 @@ def rename(office: Office) -> SlowWrite:
     "prepare",
     [
         force_booking,
-        respond,
+        answer,
         share,
         rename,
         *(pytest.param(prepare, marks=pytest.mark.long) for prepare in (book, move_booking, cancel_booking)),
@@ -442,7 +442,7 @@ class Load:
         self.office = office
         self.log_folder = log_folder
         self.started_at = time.monotonic()
-        self.writes = [self.book, self.book, self.force_booking, self.respond, self.share]
+        self.writes = [self.book, self.book, self.force_booking, self.answer, self.share]
 
     def book(self, name: str, email: str, number: int) -> tuple[Any, Any]:
         hour = int((time.monotonic() - self.started_at) * 5)  # several requests compete for each hour
@@ -452,7 +452,7 @@ class Load:
         hour = 10_000 + number
         return self.office.book(name, email, hour, if_free=False), [name, hour]
 
-    def respond(self, name: str, email: str, number: int) -> tuple[Any, Any]:
+    def answer(self, name: str, email: str, number: int) -> tuple[Any, Any]:
         poll = self.office.create_poll()
         return self.office.send("PUT", f"{poll}/people/Bob", {"email": email}), poll
 
@@ -515,7 +515,7 @@ def test_continuous_writes_beside_changes_that_are_killed(office: Office, run_wo
     for kind, status, subject in load.read_results():
         assert status in (200, 201, 404, 409, 503)
         is_confirmed = status < 300
-        if kind == "respond":
+        if kind == "answer":
             assert office.get_names(subject) == (["Bob"] if is_confirmed else [])
         elif kind == "share":  # see `share` for why the entry can be either address
             assert len(office.get_sharing_list(subject)) == is_confirmed

@@ -2,7 +2,7 @@
 
 import { MINUTE_MILLISECONDS, createElement, sortNames } from "../common/elements.js";
 import { Attendance, countGroup, getCommonGroup } from "./event-attendance.js";
-import { showOthersCounts } from "./event-response.js";
+import { showOthersCounts } from "./event-answer.js";
 import { renderParticipantTable } from "./event-table.js";
 
 const COLOR_LEVELS = 9; // as in heat.css

@@ -1,6 +1,6 @@
 // The entry point of the event page. Polls for changes, and keeps the page up to date.
 
-import { ResponseAutosave } from "./event-response.js";
+import { AnswerAutosave } from "./event-answer.js";
 import { renderGroup } from "./event-group.js";
 import { loadNewGrid, revealNewGrid } from "./event-hours.js";
 import { claimTab, fetchPage, getTabName, setTabName } from "./event-tab.js";
@@ -121,10 +121,10 @@ let autosave = null;
 if (claimTab()) {
   renderGroup();
   document.addEventListener("click", keepScheduleFields);
-  const responseForm = document.getElementById("answer");
-  autosave = responseForm && new ResponseAutosave(responseForm);
+  const answerForm = document.getElementById("answer");
+  autosave = answerForm && new AnswerAutosave(answerForm);
   autosave?.start();
-  responseForm?.addEventListener("attempted", refresh);
+  answerForm?.addEventListener("attempted", refresh);
   document.addEventListener("click", ({ target }) => { if (target.matches("[data-new-grid]")) loadNewGrid(autosave); });
   revealNewGrid();
   setInterval(refresh, POLL_MILLISECONDS);

@@ -29,23 +29,23 @@ def test_stored_hours_open_with_the_login_of_their_owner(name, tmp_path):
     with Redis(tmp_path) as redis, redis.client() as client:
         stores.load(name, client)
         owned = [
-            (key.decode().rpartition(":")[2], response)
+            (key.decode().rpartition(":")[2], answer)
             for key in client.scan_iter("event:*")
             for field, value in client.hgetall(key).items()
-            if field.startswith(b"person:") and "owner" in (response := json.loads(value))
+            if field.startswith(b"person:") and "owner" in (answer := json.loads(value))
         ]
         assert owned
         with Service("user-service", REDIS_URL=redis.url, ACCESS="token") as service:
-            for event_id, response in owned:
-                email = response.get("owner_email", "dora@example.org")  # 1.19 has stored only her id
+            for event_id, answer in owned:
+                email = answer.get("owner_email", "dora@example.org")  # 1.19 has stored only her id
                 token = run("user_service", "create_token", email, REDIS_URL=redis.url).out.strip()
 
                 page = requests.get(f"{service.url}/event/{event_id}", headers=auth_headers(token), timeout=30)
 
-                assert f"{response['name']} (you)" in read_text(page)
+                assert f"{answer['name']} (you)" in read_text(page)
 
 
-def test_login_keeps_a_response_that_the_previous_release_has_saved_with_its_key(tmp_path):
+def test_login_keeps_a_answer_that_the_previous_release_has_saved_with_its_key(tmp_path):
     source = unpack_release(PREVIOUS_RELEASE, tmp_path / "source")
     with (
         Redis(tmp_path) as redis,

@@ -30,12 +30,12 @@ export function showOthersCounts(attendance) {
   });
 }
 
-export class ResponseAutosave extends Autosave {
+export class AnswerAutosave extends Autosave {
   constructor(form) {
     super(form);
     this.nameField = form.elements.name;
     this.savedNameField = form.elements.before;
-    this.isFirstResponse = !this.savedNameField.value;
+    this.isFirstAnswer = !this.savedNameField.value;
     this.suggestedName = this.wasRedisplayed ? "" : this.nameField.defaultValue;
     this.savedAt = 0;
 
@@ -69,15 +69,15 @@ export class ResponseAutosave extends Autosave {
 
   canSave() {
     const isTyping = document.activeElement === this.nameField && this.isNameEdited();
-    const hasResponse = Boolean(this.savedNameField.value) || this.getChanges().size > 0;
-    return hasResponse && Boolean(this.nameField.value.trim()) && !isTyping;
+    const hasAnswer = Boolean(this.savedNameField.value) || this.getChanges().size > 0;
+    return hasAnswer && Boolean(this.nameField.value.trim()) && !isTyping;
   }
 
   /** Phones show only a few days at once. A first response leaves the others unanswered, so point them out. */
   getStatus(isUnsaved) {
     if (isUnsaved && !this.nameField.value) return gettext("Write your name.");
     const unseenDays = [...this.form.querySelectorAll("thead th")].filter((header) => header.querySelector("[name=asked]:disabled"));
-    if (isUnsaved || !this.hasSaved || !this.isFirstResponse || !unseenDays.length) return super.getStatus(isUnsaved);
+    if (isUnsaved || !this.hasSaved || !this.isFirstAnswer || !unseenDays.length) return super.getStatus(isUnsaved);
     return interpolate(gettext("Saved. More days above: %(count)s ›"), { count: unseenDays.length });
   }
 

@@ -14,21 +14,21 @@ from common.contrib.pages.forms import ConfirmationRequired
 from common.domain import timezones
 from common.exceptions import Conflict
 from user_service.contrib.events.services.answering import (
-    SavedResponse,
-    accepts_responses,
+    SavedAnswer,
+    accepts_answers,
     add_participant,
-    save_edited_response,
+    save_edited_answer,
 )
 from user_service.contrib.meetings import store as event_store
 from user_service.contrib.meetings.exceptions import NameTaken
 from user_service.contrib.meetings.identifiers import generate_key, normalize_name, to_participant_name
-from user_service.contrib.meetings.models import Event, EventAggregate, Hours, Participant, ResponseInput
+from user_service.contrib.meetings.models import AnswerInput, Event, EventAggregate, Hours, Participant
 from user_service.contrib.meetings.permissions import Credentials
 from user_service.contrib.meetings.services.ownership import (
     Holder,
+    get_answering_user,
     get_needed_login,
     get_new_owner,
-    get_responding_user,
 )
 from user_service.contrib.pages import cookies, grid, key_policy
 from user_service.contrib.pages.authentication import (
@@ -41,11 +41,11 @@ from user_service.contrib.pages.authentication import (
 )
 from user_service.contrib.pages.context.events import EventPageContext
 from user_service.contrib.pages.forms.participants import (
+    AnswerForm,
+    AnswerFormState,
     LoginEnded,
     NameTakenByUser,
     NameTakenForOrganizer,
-    ResponseForm,
-    ResponseFormState,
 )
 from user_service.contrib.pages.local_times import get_page_timezone
 from user_service.contrib.pages.selection import (
@@ -76,7 +76,7 @@ class EventDetailView(EventPageView):
 
         name = participant.name if participant else ""
         is_editing_other = self._is_editing_other(aggregate.event, credentials)
-        form = ResponseForm(
+        form = AnswerForm(
             initial={
                 "name": name,
                 "before": name,
@@ -85,7 +85,7 @@ class EventDetailView(EventPageView):
                 "login": get_needed_login(participant, credentials, is_for_other=is_editing_other),
             }
         )
-        response = self._render(aggregate, credentials, ResponseFormState(form, Selection(), tz, participant))
+        response = self._render(aggregate, credentials, AnswerFormState(form, Selection(), tz, participant))
 
         key_policy.refresh_keys(request, response, aggregate.event, credentials.caller)
         if "timezone" not in request.GET:  # an open tab also polls after its login has ended
@@ -98,8 +98,8 @@ class EventDetailView(EventPageView):
         aggregate = event_store.get(event_id)
         own_name = None if "person" in request.GET else request.POST.get("before")  # names the tab without scripts
         credentials = get_visitor_credentials(request, aggregate, own_name or None)
-        form = ResponseForm(request.POST)
-        form_state = ResponseFormState(
+        form = AnswerForm(request.POST)
+        form_state = AnswerFormState(
             form=form,
             selection=parse_selection(request.POST.getlist("free")),
             tz=get_page_timezone(request, aggregate.event),
@@ -133,9 +133,7 @@ class EventDetailView(EventPageView):
             params["as"] = tab_name
         return f"?{urlencode(params)}" if params else self.request.path
 
-    def _save(
-        self, aggregate: EventAggregate, credentials: Credentials, form_state: ResponseFormState
-    ) -> SavedResponse:
+    def _save(self, aggregate: EventAggregate, credentials: Credentials, form_state: AnswerFormState) -> SavedAnswer:
         event, data = aggregate.event, form_state.form.cleaned_data
         self._check_same_login(form_state.form)
         self._check_not_removed(aggregate, credentials, form_state.form)
@@ -144,18 +142,18 @@ class EventDetailView(EventPageView):
         if not is_editing_other:
             claims = "claim" in self.request.POST
             owner = get_new_owner(aggregate, form_state.participant, credentials.caller, data["week"], claims=claims)
-            week_user = get_responding_user(data["week"], credentials) if data["week"] else None
+            week_user = get_answering_user(data["week"], credentials) if data["week"] else None
         self._check_same_name(aggregate, form_state, week_user or owner)
         if form_state.participant and not is_editing_other:
             self._check_same_user(credentials, form_state.form, form_state.participant)
-        name = data["name"] or to_participant_name(get_responding_user(data["week"], credentials).name)
-        response_input = self._build_response_input(aggregate, form_state, is_editing_other=is_editing_other)
+        name = data["name"] or to_participant_name(get_answering_user(data["week"], credentials).name)
+        answer_input = self._build_answer_input(aggregate, form_state, is_editing_other=is_editing_other)
         previous_name = data["before"]
         try:
             if is_editing_other and not (self.request.GET["person"] and previous_name):
-                return add_participant(event.id, name, response_input, credentials, data["form_id"])
-            holder = Holder(owner, key_policy.get_response_digest(event, credentials, is_for_other=is_editing_other))
-            return save_edited_response(event.id, name, response_input, credentials, previous_name, holder)
+                return add_participant(event.id, name, answer_input, credentials, data["form_id"])
+            holder = Holder(owner, key_policy.get_answer_digest(event, credentials, is_for_other=is_editing_other))
+            return save_edited_answer(event.id, name, answer_input, credentials, previous_name, holder)
         except NameTaken as exc:
             namesake = aggregate.get_participant(name) or aggregate.absent_participants.get(normalize_name(name))
             if is_editing_other:
@@ -165,23 +163,23 @@ class EventDetailView(EventPageView):
                 raise NameTakenByUser(namesake.name) from exc
             raise
 
-    def _check_same_login(self, form: ResponseForm) -> None:
+    def _check_same_login(self, form: AnswerForm) -> None:
         """Raise LoginEnded if the form needs a login that the request lacks."""
         caller = get_page_caller(self.request)
         if form.cleaned_data["login"] not in ("", caller and caller.user_id):
             form.offers_login = form.has_lost_login = True
             raise LoginEnded
 
-    def _check_not_removed(self, aggregate: EventAggregate, credentials: Credentials, form: ResponseForm) -> None:
+    def _check_not_removed(self, aggregate: EventAggregate, credentials: Credentials, form: AnswerForm) -> None:
         """Raise Conflict if an autosave, which sends only the changed cells, is for an answer that no longer exists."""
         name = form.cleaned_data["before"]
         is_removed = bool(name) and aggregate.get_participant_even_if_renamed(name) is None
-        is_open = accepts_responses(aggregate.event, credentials, timezone.now())
+        is_open = accepts_answers(aggregate.event, credentials, timezone.now())
         if is_removed and is_open and "by_itself" in self.request.POST:
             form.has_lost_answer = True
             raise Conflict(gettext("This answer was removed meanwhile. Save it to answer again."))
 
-    def _check_same_name(self, aggregate: EventAggregate, form_state: ResponseFormState, owner: User | None) -> None:
+    def _check_same_name(self, aggregate: EventAggregate, form_state: AnswerFormState, owner: User | None) -> None:
         """Raise ConfirmationRequired if the name differs from that of the response, or else from that of its owner."""
         data = form_state.form.cleaned_data
         name = data["name"]
@@ -195,12 +193,12 @@ class EventDetailView(EventPageView):
             return
         raise ConfirmationRequired(gettext("Is %(before)s now called %(name)s?") % {"before": before, "name": name})
 
-    def _check_same_user(self, credentials: Credentials, form: ResponseForm, participant: Participant) -> None:
+    def _check_same_user(self, credentials: Credentials, form: AnswerForm, participant: Participant) -> None:
         """Raise ConfirmationRequired if a user's week would replace what seems to be the response of someone else."""
         email = form.cleaned_data["week"]
         if not email or form.cleaned_data["confirmed_week"]:
             return
-        user = get_responding_user(email, credentials)
+        user = get_answering_user(email, credentials)
         if not (participant.is_owned_by(user.email, user.id) or _is_name_of(user, participant.name)):
             form.is_confirming_week = True
             prompt = gettext("Are you %(name)s? The saved hours of %(email)s would replace the answer of %(name)s.")
@@ -209,9 +207,9 @@ class EventDetailView(EventPageView):
     def _is_editing_other(self, event: Event, credentials: Credentials) -> bool:
         return "person" in self.request.GET and credentials.is_organizer(event)
 
-    def _build_response_input(
-        self, aggregate: EventAggregate, form_state: ResponseFormState, *, is_editing_other: bool
-    ) -> ResponseInput | None:
+    def _build_answer_input(
+        self, aggregate: EventAggregate, form_state: AnswerFormState, *, is_editing_other: bool
+    ) -> AnswerInput | None:
         """Return the submitted availability, or None if the participant keeps the one that they have."""
         data = form_state.form.cleaned_data
         # `shown_hours` are the hours of the event that the visitor has seen. They come from the input `asked`, and are
@@ -221,7 +219,7 @@ class EventDetailView(EventPageView):
         if data["asked_in"] in timezones.get_timezone_names():
             shown_hours, shown_timezone = parse_shown_hours(self.request.POST.getlist("asked")), data["asked_in"]
         if data["week"]:
-            return ResponseInput(email=data["week"], shown_hours=shown_hours, shown_timezone=shown_timezone)
+            return AnswerInput(email=data["week"], shown_hours=shown_hours, shown_timezone=shown_timezone)
 
         participant = form_state.participant
         selection = form_state.selection
@@ -239,7 +237,7 @@ class EventDetailView(EventPageView):
             selection = selection.rebase(initial_selection, stored_selection)
             if poll and poll.is_all_day and participant.marks:  # marks from when it had hours are not converted
                 marks_timezone = participant.marks.timezone
-        return ResponseInput(
+        return AnswerInput(
             hours=selection.hours,
             if_needed=selection.if_needed,
             timezone=marks_timezone,
@@ -261,9 +259,7 @@ class EventDetailView(EventPageView):
             return participant
         return credentials.get_own_participant(aggregate)
 
-    def _render(
-        self, aggregate: EventAggregate, credentials: Credentials, form_state: ResponseFormState
-    ) -> HttpResponse:
+    def _render(self, aggregate: EventAggregate, credentials: Credentials, form_state: AnswerFormState) -> HttpResponse:
         """Render the page. Its grid has the stored marks, and the changes of a rejected form."""
         stored = Selection()
         if form_state.participant:

@@ -28,7 +28,7 @@ def post(browser: Client, url: str, form: dict[str, Any]) -> Any:
     return browser.post(url, form, headers={"Origin": SAME_ORIGIN})
 
 
-def respond(browser: Client, url: str, **fields: str) -> Any:
+def answer(browser: Client, url: str, **fields: str) -> Any:
     return post(browser, url, read_form(browser.get(url)) | fields)
 
 
@@ -40,28 +40,28 @@ def answer_prompt(browser: Client, path: str, page: Any, text: str) -> Any:
     return post(browser, f"{path}/key" if 'form="visitor"' in button else path, fields)
 
 
-def get_responses(path: str) -> dict[str, Participant]:
+def get_answers(path: str) -> dict[str, Participant]:
     return dict(store.get(path.removeprefix("/event/")).participants)
 
 
 def log_in_after_guest(path: str, name: str, token: str) -> Client:
     """Return a browser that has the key of a guest's response, and then a login."""
     guest, browser = Client(), log_in(token)
-    assert respond(guest, path, name=name, free=TEN).status_code == 302
+    assert answer(guest, path, name=name, free=TEN).status_code == 302
     browser.cookies[KEY_COOKIE] = guest.cookies[KEY_COOKIE].value
     return browser
 
 
 @pytest.mark.parametrize("person", ["", "Eve"])
-def test_organizer_is_told_that_a_namesake_has_responded(ann: str, path: str, person: str) -> None:
+def test_organizer_is_told_that_a_namesake_has_answered(ann: str, path: str, person: str) -> None:
     browser = log_in(ann)
     for name in ("Dora", "Eve"):
-        respond(browser, f"{path}?person=", name=name, free=TEN)
-    before = get_responses(path)
+        answer(browser, f"{path}?person=", name=name, free=TEN)
+    before = get_answers(path)
 
-    rejected = respond(browser, f"{path}?person={person}", name="dora", free=NOON)
+    rejected = answer(browser, f"{path}?person={person}", name="dora", free=NOON)
 
-    assert (rejected.status_code, get_responses(path)) == (403, before)
+    assert (rejected.status_code, get_answers(path)) == (403, before)
     assert "Dora has answered already. If this is someone else, add an initial." in rejected.text
     assert re.search(r'<label for="id_name">Name\b', rejected.text)
 
@@ -77,34 +77,34 @@ def test_organizer_can_submit_one_form_again(ann: str, path: str) -> None:
 
 
 @pytest.mark.parametrize("email", [BOB, ANN], ids=["user", "organizer"])
-def test_week_of_the_next_login_becomes_a_response_of_its_own(ann: str, bob: str, path: str, email: str) -> None:
+def test_week_of_the_next_login_becomes_a_answer_of_its_own(ann: str, bob: str, path: str, email: str) -> None:
     browser = log_in_after_guest(path, "Dora", {ANN: ann, BOB: bob}[email])
-    before = get_responses(path)
+    before = get_answers(path)
 
-    prompt = respond(browser, path, week=email)
-    assert (prompt.status_code, get_responses(path)) == (409, before)
+    prompt = answer(browser, path, week=email)
+    assert (prompt.status_code, get_answers(path)) == (409, before)
     assert f"Are you Dora? The saved hours of {email} would replace the answer of Dora." in prompt.text
-    respond(browser, answer_prompt(browser, path, prompt, "No, I’m someone else")["Location"], week=email)
+    answer(browser, answer_prompt(browser, path, prompt, "No, I’m someone else")["Location"], week=email)
 
-    after = get_responses(path)
+    after = get_answers(path)
     assert after.pop("dora") == before["dora"]
     assert [participant.email for participant in after.values()] == [email]
 
 
-def test_week_replaces_a_response_under_another_name_once_confirmed(bob: str, path: str) -> None:
+def test_week_replaces_a_answer_under_another_name_once_confirmed(bob: str, path: str) -> None:
     browser = log_in_after_guest(path, "Bobby", bob)
 
-    answer_prompt(browser, path, respond(browser, path, week=BOB), "Yes, replace my answer")
+    answer_prompt(browser, path, answer(browser, path, week=BOB), "Yes, replace my answer")
 
-    assert get_responses(path)["bobby"].email == BOB
-    assert respond(browser, path, week=BOB).status_code == 302
+    assert get_answers(path)["bobby"].email == BOB
+    assert answer(browser, path, week=BOB).status_code == 302
 
 
-def test_week_replaces_the_users_own_response_without_confirmation(ann: str, bob: str, path: str) -> None:
+def test_week_replaces_the_users_own_answer_without_confirmation(ann: str, bob: str, path: str) -> None:
     organizer, guest = log_in(ann), log_in_after_guest(path, users.get(BOB).name.upper(), bob)
-    respond(organizer, path, name="Annie", free=TEN)
+    answer(organizer, path, name="Annie", free=TEN)
 
-    respond(organizer, path, week=ANN)
-    respond(guest, path, week=BOB)
+    answer(organizer, path, week=ANN)
+    answer(guest, path, week=BOB)
 
-    assert [participant.email for participant in get_responses(path).values()] == [ANN, BOB]
+    assert [participant.email for participant in get_answers(path).values()] == [ANN, BOB]

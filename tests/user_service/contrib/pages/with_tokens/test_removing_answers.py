@@ -16,9 +16,9 @@ def test_confirmation_names_who_declines_a_running_series(api_request, ann, time
     assert "I can come after all" in read_text(press(browser, confirmation, "Decline series"))
 
 
-def test_response_is_deleted_after_the_meeting(api_request, ann, time_machine):
+def test_answer_is_deleted_after_the_meeting(api_request, ann, time_machine):
     poll = Poll(api_request, ann)
-    poll.respond("Ann", poll.key)
+    poll.answer("Ann", poll.key)
     poll.schedule()
     time_machine.move_to(AFTER_MEETING)
 

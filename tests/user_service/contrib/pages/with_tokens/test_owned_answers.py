@@ -65,14 +65,14 @@ def test_login_declines_and_returns(poll, phone):
     assert poll.stored.absent_participants == {}
 
 
-def test_token_keeps_a_response_that_a_program_has_added(api_request, poll, root, bob, can_save):
+def test_token_keeps_a_answer_that_a_program_has_added(api_request, poll, root, bob, can_save):
     poll.call("PUT", "/people/Bob", {"email": BOB}, key=root)
 
     assert [can_save(bob, "Bob") for _ in range(2)] == [True, True]
     assert users.get(BOB).id not in api_request("GET", f"/events/{poll.id}/people/Bob", bob).text
 
 
-def test_login_keeps_its_response_in_the_tab_of_a_guest(poll, dora, can_save):
+def test_login_keeps_its_answer_in_the_tab_of_a_guest(poll, dora, can_save):
     browser = open_browser(BEN, token=dora)
 
     save(browser, f"{poll.path}?person=Dora", free=NINE)
@@ -87,16 +87,16 @@ def test_only_that_user_with_the_scope_self_has_access(phone, dora, bob, create_
     assert [can_save(token) for token in tokens] == [True, False, False, False]
 
 
-def test_organizer_keeps_a_response_that_a_program_has_added(poll, ann, root):
+def test_organizer_keeps_a_answer_that_a_program_has_added(poll, ann, root):
     poll.call("PUT", "/people/Ann", {"email": ANN}, key=root)
 
     assert read_form(save(open_browser(token=ann), poll.path, free=NINE)).get("free") == [NINE]
 
 
-def test_organizer_keeps_her_response_beside_one_that_has_her_key(poll, ann):
+def test_organizer_keeps_her_answer_beside_one_that_has_her_key(poll, ann):
     browser = open_browser(token=ann)
     save(browser, poll.path, week=ANN)
-    poll.respond("Aaron", poll.key)
+    poll.answer("Aaron", poll.key)
 
     assert read_form(save(browser, poll.path, free=NINE))["before"] == ["Ann"]
 
@@ -107,14 +107,14 @@ def test_rename_by_the_organizer_locks_no_user_out(poll, ann, dora, can_save):
     assert can_save(dora)
 
 
-def test_login_keeps_the_response_when_the_laptop_uses_the_week_for_a_while(poll, phone, laptop, dora, can_save):
+def test_login_keeps_the_answer_when_the_laptop_uses_the_week_for_a_while(poll, phone, laptop, dora, can_save):
     save(laptop, poll.path, week=DORA)
     save(laptop, poll.path, free=TEN)
 
     assert can_save(dora)
 
 
-def test_week_of_another_user_cannot_take_the_response_from_the_login(api_request, poll, dora, bob, can_save):
+def test_week_of_another_user_cannot_take_the_answer_from_the_login(api_request, poll, dora, bob, can_save):
     key = api_request("POST", f"/events/{poll.id}/people/Dora/key", poll.key).json()["key"]
     form = {"name": "Dora", "before": "Dora", "timezone": "UTC", "confirmed_week": BOB}
 
@@ -132,7 +132,7 @@ def test_taken_name_leads_to_the_login(poll, phone):
     assert "If that is you, log in" in read_text(page)
 
 
-def test_response_follows_the_user_to_a_new_email(phone, create_user, create_token, can_save):
+def test_answer_follows_the_user_to_a_new_email(phone, create_user, create_token, can_save):
     assert commands.call("change_email", DORA, "new@example.org").code == 0
     create_user(DORA)
 
@@ -147,7 +147,7 @@ def test_next_user_with_the_email_has_no_access(api_request, phone, root, create
 
 
 @pytest.mark.parametrize("has_declined", [False, True])
-def test_delete_user_leaves_the_response_of_a_guest_without_the_id(poll, phone, dora, has_declined):
+def test_delete_user_leaves_the_answer_of_a_guest_without_the_id(poll, phone, dora, has_declined):
     user_id = users.get(DORA).id
     if has_declined:
         poll.schedule()
@@ -159,7 +159,7 @@ def test_delete_user_leaves_the_response_of_a_guest_without_the_id(poll, phone, 
     assert "Dora" in read_text(open_browser(poll.key).get(poll.path))
 
 
-def test_delete_user_keeps_the_owners_of_other_responses(poll, phone, dora, bob, can_save):
+def test_delete_user_keeps_the_owners_of_other_answers(poll, phone, dora, bob, can_save):
     save(open_browser(token=bob), poll.path, free=NINE)
 
     assert commands.call("delete_user", BOB, "--yes").code == 0

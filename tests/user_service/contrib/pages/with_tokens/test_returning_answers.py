@@ -61,8 +61,8 @@ def test_series_is_taken_out_of_marks_in_another_time_zone(api_request, ann, rea
 def test_whole_day_is_taken_out_by_its_date(api_request, ann):
     days, whole_day = ["2030-01-07", "2030-01-08"], {"start": "00:00", "end": "24:00"}
     poll = Poll(api_request, ann, dates=days, duration=1440, **whole_day)
-    response = {"timezone": "Asia/Tokyo", "intervals": [{"date": day, **whole_day} for day in days]}
-    poll.call("PUT", "/people/Ben", response, BEN)
+    answer = {"timezone": "Asia/Tokyo", "intervals": [{"date": day, **whole_day} for day in days]}
+    poll.call("PUT", "/people/Ben", answer, BEN)
     poll.schedule(start="2030-01-07T00:00:00Z", end="2030-01-08T00:00:00Z")
     decline_on_page(poll, open_browser(BEN))
 
@@ -81,7 +81,7 @@ def test_undone_decline_takes_nothing_out(poll, read_hours):
     assert read_hours(poll) == [("09:00", "12:00")]
 
 
-def test_deleted_response_and_week_do_not_return(poll, root, bob):
+def test_deleted_answer_and_week_do_not_return(poll, root, bob):
     poll.call("DELETE", "/slot")
     poll.call("PUT", "/people/Bob", {"email": BOB}, bob)
     poll.schedule()
