@@ -166,7 +166,7 @@ def test_options_describes_a_resource(client: APIClient, ann: dict[str, Any]) ->
     assert client.options("/users", headers={"Accept": BROWSER}).status_code == 200
 
 
-def test_long_answer_is_shortened_on_the_page(client: APIClient, create_user: Callable[..., Any]) -> None:
+def test_long_response_is_shortened_on_the_page(client: APIClient, create_user: Callable[..., Any]) -> None:
     for number in range(100):
         create_user(f"user{number}@example.org", name="N" * 200)
 
