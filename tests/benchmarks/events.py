@@ -1,4 +1,4 @@
-"""Events with 50 participants each: the memory for their responses, and the latency of their endpoints.
+"""Events with 50 participants each: the memory for their answers, and the latency of their endpoints.
 
 `python -m tests.benchmarks.events COUNT` stores events, and prints their ids.
 """
@@ -22,7 +22,7 @@ EVENT = {"title": "Team lunch", "timezone": ZONES[0], "dates": DATES, "start": "
 
 
 def build_answer(rng: random.Random) -> dict[str, object]:
-    """Return a response with two hours or more on each date."""
+    """Return an answer with two hours or more on each date."""
     starts = [rng.randrange(8, 15) for _ in DATES]
     hours = [(f"{start:02}:00", f"{start + rng.randrange(2, 6):02}:00") for start in starts]
     intervals = [{"date": day, "start": start, "end": end} for day, (start, end) in zip(DATES, hours, strict=True)]
@@ -30,7 +30,7 @@ def build_answer(rng: random.Random) -> dict[str, object]:
 
 
 def measure(system: System, count: int, seconds: float) -> tuple[float, dict[str, Latencies]]:
-    """Store `count` events. Return the bytes that Redis needs per response, and the latencies by request."""
+    """Store `count` events. Return the bytes that Redis needs per answer, and the latencies by request."""
     with redis.Redis.from_url(system.redis_url) as client:
         before = client.info("memory")["used_memory"]
         env = os.environ | {"REDIS_URL": system.redis_url, "DJANGO_SETTINGS_MODULE": "user_service.settings"}

@@ -38,7 +38,7 @@ def send(method: str, url: str, body: Any = None, key: str = "") -> requests.Res
 
 
 def create_event(users_url: str, answers: Sequence[dict[str, Any]]) -> tuple[str, str]:
-    """Create an event with these responses. Return its URL and the organizer's key."""
+    """Create an event with these answers. Return its URL and the organizer's key."""
     created = send("POST", f"{users_url}/events", ALL_WEEK_EVENT).json()
     event_url = f"{users_url}/events/{created['id']}"
     for number, answer in enumerate(answers):
@@ -75,7 +75,7 @@ def time_series_suggestion(users_url: str, suggestions_url: str, zones: Sequence
 
 
 def build_largest_answer(number: int) -> dict[str, Any]:
-    """Return a response with as many separate intervals as a week can have. Half of them are `if_needed`."""
+    """Return an answer with as many separate intervals as a week can have. Half of them are `if_needed`."""
     return {
         "timezone": ZONES[number * len(ZONES) // GROUP_SIZES[-1]],
         "intervals": [

@@ -57,7 +57,7 @@ def test_event_warns_about_an_empty_week_until_an_hour_is_marked(
     page.locator("[data-painter] td[tabindex]").first.tap()
 
     expect(warning).to_be_hidden()
-    expect(page.locator("#people li")).to_have_count(1)  # the response is saved, and the page has been refreshed
+    expect(page.locator("#people li")).to_have_count(1)  # the answer is saved, and the page has been refreshed
     expect(warning).to_be_hidden()
 
 

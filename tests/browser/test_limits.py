@@ -1,4 +1,4 @@
-"""At the limits of an event, a new guest can still open its page and save a response. Fifty users find a time."""
+"""At the limits of an event, a new guest can still open its page and save an answer. Fifty users find a time."""
 
 import re
 from collections.abc import Iterator

@@ -113,7 +113,7 @@ def test_grid_begins_at_half_past(open_visitor: OpenBrowser, system: System) -> 
 
     answer(ben, "Ben", "6:30 PM", "7 PM")
 
-    eventually(lambda: event.hours("Ben") == ["18:30-19:30"], "the response")
+    eventually(lambda: event.hours("Ben") == ["18:30-19:30"], "the answer")
 
 
 def test_different_name_needs_confirmation(open_visitor: OpenBrowser, system: System) -> None:
@@ -154,7 +154,7 @@ def test_tab_of_a_removed_participant_never_switches_to_another(open_visitor: Op
     assert ann.read(field("Your name")) == ""
     answer(ann, "Ann", "11 AM", "12 PM")
 
-    eventually(lambda: event.participant_names == ["Ann", "Carl"], "Ann's new response")
+    eventually(lambda: event.participant_names == ["Ann", "Carl"], "Ann's new answer")
     assert event.hours("Ann") == ["11:00-13:00"]
     assert event.hours("Carl") == ["14:00-15:00"]
 

@@ -1,4 +1,4 @@
-"""A response stays with its user's login through an upgrade and a rollback."""
+"""An answer stays with its user's login through an upgrade and a rollback."""
 
 import json
 import re

@@ -53,7 +53,7 @@ def fetch_heatmap(system: System) -> str:
 
 
 def create_event(system: System) -> str:
-    """Create an event with a few responses, and return the URL of its page."""
+    """Create an event with a few answers, and return the URL of its page."""
     dates = ["2030-01-08", "2030-01-09", "2030-01-10"]
     fields = {"title": "Team lunch", "timezone": TIMEZONE, "dates": dates, "start": "11:00", "end": "15:00"}
     event = requests.post(f"{system.users}/events", json=fields, timeout=30).json()

@@ -1,4 +1,4 @@
-"""A school class behind one IP address: 30 browsers open an event, respond, and correct their responses at once."""
+"""A school class behind one IP address: 30 browsers open an event, answer, and correct their answers at once."""
 
 import html
 import re
@@ -77,7 +77,7 @@ class Pupil:
             session.mount("http://", again)
 
     def answer(self, event: str) -> None:
-        """Open the event, submit a response, and correct it."""
+        """Open the event, submit an answer, and correct it."""
         page = self.open(event)
         for hour in ("09", "10"):
             fields = read_form(page) | {"name": self.name, "free": [f"2030-01-08.{hour}"]}

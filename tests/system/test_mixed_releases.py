@@ -98,7 +98,7 @@ LUNCH = {
 
 
 def test_events_work_with_mixed_releases(mixed_system: list[str]) -> None:
-    """Ann responds as a user, and is busy on Monday until 11:00. Ben prefers times after 13:00."""
+    """Ann answers as a user, and is busy on Monday until 11:00. Ben prefers times after 13:00."""
     users, availability, suggestions = mixed_system
     ann = create_user(users, "ann", "monday 09-12", timezone="Europe/Berlin")
     assert requests.put(f"{users}/users/{ann}/calendars/work", json=BUSY, timeout=30).status_code == 201
@@ -175,7 +175,7 @@ def test_user_services_of_mixed_releases_share_events(user_services: tuple[str, 
     assert [(item["name"], item["unconfirmed"]) for item in shown] == [("ann", True), ("bob", True)]
     monday = group["hours"][0]
     assert {name: [busy for busy in interval if busy[0] < monday[1]] for name, interval in group["busy"].items()} == {
-        "ann": [[monday[0] + 240, monday[1]]],  # both responded until 14:00
+        "ann": [[monday[0] + 240, monday[1]]],  # both answered until 14:00
         "bob": [[monday[0] + 240, monday[1]]],
     }
 

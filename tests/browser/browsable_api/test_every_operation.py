@@ -45,7 +45,7 @@ EXCEPTIONS = {
 EXCEPTIONS_IF_OPEN = {
     ("read_token", REACHABLE): "there are no tokens",
     ("revoke_token", REACHABLE): "there are no tokens",
-    ("renew_answer_key", REACHABLE): "the link is on the page of a response, which needs a key",
+    ("renew_answer_key", REACHABLE): "the link is on the page of an answer, which needs a key",
 }
 
 ANN, BOB, ZOE = "ann@example.org", "bob@example.org", "zoe@example.org"  # those of the examples
@@ -206,7 +206,7 @@ class Walk:
     def check_body(self, operation: Operation) -> None:
         prefix = f"#{operation.method.lower()}"
         html_form, raw_form = (self.page.locator(f"{prefix}-{kind}-form") for kind in ("object", "generic-content"))
-        if operation.path.endswith("/slot"):  # not in `seed`, because a scheduled event accepts no responses
+        if operation.path.endswith("/slot"):  # not in `seed`, because a scheduled event accepts no answers
             self.schedule_poll()
         if not self.visit_form(operation):
             return

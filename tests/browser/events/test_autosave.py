@@ -71,7 +71,7 @@ def test_closing_the_tab_saves_the_last_stroke(page: Page, event: Event) -> None
 
     page.close()
 
-    eventually(lambda: event.hours("Ben") == ["10:00-11:00"], "the response")
+    eventually(lambda: event.hours("Ben") == ["10:00-11:00"], "the answer")
 
 
 def test_change_to_a_large_answer_fits_the_keepalive_limit(open_page: OpenPage, system: System) -> None:
@@ -371,7 +371,7 @@ def test_organizer_who_enters_a_namesake_replaces_nobody(open_page: OpenPage, ev
     other_name.fill("Dora")
     hour_cell(page, "10:00").click()
     page.get_by_role("link", name="Back to the poll").click()  # before the autosave
-    eventually(lambda: event.hours("Dora"), "the first response")
+    eventually(lambda: event.hours("Dora"), "the first answer")
 
     add_link.click()
     page.wait_for_url("**?person=")

@@ -13,7 +13,7 @@ from user_service.contrib.calendars.models import DAYS_AHEAD
 
 
 def answer(event: Event, name: str, *intervals: tuple[str, str, str, bool], timezone: str = TIMEZONE) -> None:
-    """Save a response. An interval has a weekday, a start, an end, and whether it is only possible if needed."""
+    """Save an answer. An interval has a weekday, a start, an end, and whether it is only possible if needed."""
     fields = ("day", "start", "end", "if_needed")
     body = {"timezone": timezone, "intervals": [dict(zip(fields, interval, strict=True)) for interval in intervals]}
     response = requests.put(f"{event.api}/people/{name}", json=body, timeout=30)

@@ -1,4 +1,4 @@
-"""Events: guests without an account create one, respond to it, and schedule it."""
+"""Events: guests without an account create one, answer it, and schedule it."""
 
 from datetime import timedelta
 

@@ -99,7 +99,7 @@ def list_dates(*offsets):
 
 
 def mark_and_save(tab, *times):
-    """Save a response. The next page starts with the results."""
+    """Save an answer. The next page starts with the results."""
     tab.fill(NAME, "Dora")
     for time in times:
         tab.click(hour(time))
@@ -280,7 +280,7 @@ def dora(system):
 
 
 def test_week_is_offered_for_the_new_hours_only_beside_the_new_grid(system, tab, poll, dora):
-    """An outdated form responds only for the hours that it has."""
+    """An outdated form answers only for the hours that it has."""
     tab.open(f"{system.users}/week?email={dora}")  # the browser remembers her
     tab.open(poll.link)
     tab.click(button("Use my week"))

@@ -316,7 +316,7 @@ def test_organizer_schedules_a_weekly_series_in_a_few_taps(open_page: OpenPage, 
         f"2 can come, but not Cleo\nNot each time: Bob ({monday:%a %-d %b})", use_inner_text=True
     )
     heads = page.get_by_role("columnheader")
-    expect(heads).to_have_text(["Mon", "Tue"])  # the heat map, because the response grid is collapsed
+    expect(heads).to_have_text(["Mon", "Tue"])  # the heat map, because the answer grid is collapsed
     expect(page.get_by_text(f"The week from {monday:%a %-d %b}")).to_be_visible()
 
     schedule_button(page).click()

@@ -1,4 +1,4 @@
-"""Saving a response: it is never lost, falsely reported as saved, or assigned to another participant."""
+"""Saving an answer: it is never lost, falsely reported as saved, or assigned to another participant."""
 
 from datetime import timedelta
 
@@ -54,7 +54,7 @@ def test_shared_url_does_not_show_the_saved_message(open_page: OpenPage, event: 
 
 
 def test_saving_offline_keeps_the_page(open_page: OpenPage, event: Event) -> None:
-    """The response is saved as soon as the connection is back."""
+    """The answer is saved as soon as the connection is back."""
     page = open_page(event.link, timezone_id=TIMEZONE)
     page.clock.install()
     page.get_by_label("Your name", exact=True).fill("Ben")
@@ -182,7 +182,7 @@ def test_weekly_availability_applies_until_hours_are_painted(open_page: OpenPage
     expect(page.locator("[data-state]")).to_have_text("Saved")
     assert event.hours("Wendy B.") == ["09:00-10:00", "11:00-17:00"] + 13 * ["09:00-17:00"]
     page.get_by_role("button", name="Use my week").click()
-    page.get_by_role("button", name="Yes, replace my answer").click()  # the response does not have the user's name
+    page.get_by_role("button", name="Yes, replace my answer").click()  # the answer does not have the user's name
     expect(hour_cell(page, "10:00")).to_have_attribute("aria-selected", "true")
     page.close()
     requests.delete(f"{system.users}/users/{email}", timeout=30)

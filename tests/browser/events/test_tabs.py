@@ -20,7 +20,7 @@ def event(system: System) -> Event:
 
 @pytest.fixture
 def ben(open_page: OpenPage, event: Event) -> Page:
-    """Ben's tab. Cleo has responded after him, in another tab."""
+    """Ben's tab. Cleo has answered after him, in another tab."""
     page = open_page(event.link, timezone_id=TIMEZONE)
     name(page).fill("Ben")
     paint(page, "10:00")

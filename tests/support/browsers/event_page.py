@@ -55,7 +55,7 @@ class Event:
         return [person["name"] for person in requests.get(self.api, timeout=30).json()["people"]]
 
     def answer(self, name: str, start: str, end: str, day: date | str = DAY, key: str = "") -> str:
-        """Save a response with one interval through the API. Return the key, if the participant is new."""
+        """Save an answer with one interval through the API. Return the key, if the participant is new."""
         body = {"intervals": [{"day" if isinstance(day, str) else "date": str(day), "start": start, "end": end}]}
         headers = {"Authorization": f"Bearer {key}"} if key else {}
         response = requests.put(f"{self.api}/people/{quote(name)}", json=body, headers=headers, timeout=30)
@@ -112,7 +112,7 @@ def answer(page: Page, name: str, *times: str, day: date = DAY) -> None:
 
 
 def save(page: Page) -> None:
-    """Press Save, and wait until the response is saved."""
+    """Press Save, and wait until the answer is saved."""
     page.get_by_role("button", name="Save", exact=True).click()
     expect(page.get_by_text("Saved.", exact=True)).to_be_visible()
 
@@ -131,5 +131,5 @@ def choose_start(page: Page, time: str) -> None:
 
 
 def open_heatmap(page: Page) -> None:
-    """Expand the heat map, which is collapsed until a guest has responded."""
+    """Expand the heat map, which is collapsed until a guest has answered."""
     page.locator("#overview > summary").click()

@@ -173,7 +173,7 @@ class Office:
         return self.api_request("PUT", f"/bookings/{booking_id}", self.root, body | format_schedule(model) | fields)
 
     def create_poll(self, hours=POLL_HOURS):
-        """Create a poll to which Ben, Cleo and Dan have responded, and everyone is subscribed. Return its path."""
+        """Create a poll that Ben, Cleo and Dan have answered, and everyone is subscribed. Return its path."""
         days = ["monday", "tuesday"]
         body = {"title": "Choir", "timezone": TIMEZONE, "weekdays": days, **hours}
         created = self.call("POST", "/events", body, self.get_token("Ann")).json()

@@ -32,7 +32,7 @@ def _open_form(today: date) -> tuple[dict[str, list[str]], SimpleCookie]:
 
 
 def save(browser: Client, path: str, name: str, *cells: str, **fields: Any) -> Any:
-    """Submit a response on the event page."""
+    """Submit an answer on the event page."""
     return browser.post(path, read_form(browser.get(path)) | {"name": name, "free": list(cells)} | fields)
 
 

@@ -28,7 +28,7 @@ def get_poll_fields(state):
 
 
 class Poll:
-    """A poll to which the guests Ben and Cleo have responded. `key` is the organizer's."""
+    """A poll that the guests Ben and Cleo have answered. `key` is the organizer's."""
 
     def __init__(self, api_request, token, **fields):
         days = {} if "weekdays" in fields else {"dates": ["2030-01-07"]}
@@ -44,7 +44,7 @@ class Poll:
         return store.get(self.id)
 
     def answer(self, name, key):
-        """Respond as on the page. With the organizer's key, that is the organizer's own response."""
+        """Answer as on the page. With the organizer's key, that is the organizer's own answer."""
         if key == self.key:
             save_edited_answer(self.id, name, AnswerInput(), Credentials(key), name, Holder(None, hash_key(key)))
         else:

@@ -60,7 +60,7 @@ def lunch(create_event: Callable[..., CreatedEvent]) -> CreatedEvent:
 
 @pytest.fixture
 def answer(api_request: ApiRequest) -> ApiRequest:
-    """Return a function that saves a guest's response and returns the new participant's key."""
+    """Return a function that saves a guest's answer and returns the new participant's key."""
 
     def answer(event: CreatedEvent, name: str, *intervals: dict[str, Any], **fields: Any) -> str:
         body = {"intervals": intervals or [TUESDAY_NOON], **fields}

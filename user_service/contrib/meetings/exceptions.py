@@ -47,7 +47,7 @@ class NoAnswers(APIProblem):
 
 
 class EventClosed(Conflict):
-    """The event accepts no more responses. If it is scheduled, the extra member `slot` has the time."""
+    """The event accepts no more answers. If it is scheduled, the extra member `slot` has the time."""
 
     default_code = "event-closed"
     default_detail = gettext_lazy("This poll takes no more answers. Only the organizer can still change them.")

@@ -143,7 +143,7 @@ def add_subscription_properties(calendar: Calendar, name: str) -> None:
 
 
 def _build_placeholder_vevent(aggregate: EventAggregate, url: str, now: datetime) -> VEvent:
-    """Return an all-day entry with the number of responses, for an event that is not scheduled yet."""
+    """Return an all-day entry with the number of answers, for an event that is not scheduled yet."""
     event = aggregate.event
     description = _build_description(event, _format_names_and_url(aggregate, url))
     vevent = _build_base_vevent(get_uid(event), aggregate.changed_at, aggregate.sequence, event.place, description)

@@ -10,7 +10,7 @@ from collections.abc import Collection
 
 # Crockford's base 32: no two of these characters look alike, so a link can be copied by hand.
 _ALPHABET = "0123456789abcdefghjkmnpqrstvwxyz"
-# Ids are as unguessable as credentials, because anyone who knows the id of an event can view it and respond.
+# Ids are as unguessable as credentials, because anyone who knows the id of an event can view it and answer.
 ID_LENGTH = 16  # characters: 80 bits
 KEY_LENGTH = 24  # characters: 120 bits
 BOOKING_ID_PREFIX = "B"  # of the ids of events that store an API booking

@@ -26,8 +26,8 @@ from user_service.store import tokens, users
 class RateLimit(StrEnum):
     """The actions that are limited per `Credentials.rate_limit_key`. The value is part of a Redis key."""
 
-    CREATE = "new"  # a guest creates an event or a response
-    UPDATE = "changes"  # a guest tries to change a response, whether that succeeds or not
+    CREATE = "new"  # a guest creates an event or an answer
+    UPDATE = "changes"  # a guest tries to change an answer, whether that succeeds or not
     EMAIL = "mail"  # a guest or a user enters an address, to which an email is then sent
 
 
@@ -92,7 +92,7 @@ class Credentials:
 
         - The participant's key.
         - The link in a notification to the participant, even after they have unsubscribed.
-        - A login or token of the response's owner.
+        - A login or token of the answer's owner.
         - For a participant who was booked by someone else, and so has no key: the user's email.
         """
         if self.matches_key(participant.key_digest):
@@ -123,7 +123,7 @@ class Credentials:
             if self.matches_key(participant.key_digest):
                 return participant
         own = next(filter(self.is_participant, participants), None)
-        if own is None and self.is_organizer(event):  # they may have responded with their key elsewhere
+        if own is None and self.is_organizer(event):  # they may have answered with their key elsewhere
             return next(filter(event.is_organized_by, participants), None)
         return own
 
@@ -177,7 +177,7 @@ def get_verified_organizer(aggregate: EventAggregate) -> Participant | None:
 
 
 def owns_email(participant: Participant) -> bool:
-    """Return whether the participant's email still belongs to the user who responded."""
+    """Return whether the participant's email still belongs to the user who answered."""
     try:
         return users.get(participant.email).id == participant.user_id
     except UnknownUser:

@@ -16,7 +16,7 @@ class Subscription:
 
     Attributes:
         participant_digest: The digest of the participant's key, or "" for the organizer.
-        answer_count: The organizer gets an email once this many participants have responded; 0 for no such email.
+        answer_count: The organizer gets an email once this many participants have answered; 0 for no such email.
         participant_key: Lets the browser that confirms the subscription act as the participant.
     """
 

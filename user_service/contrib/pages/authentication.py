@@ -19,7 +19,7 @@ from user_service.contrib.pages import cookies
 # A key follows a "#", which email clients may have URL-encoded once or several times.
 _KEY_IN_LINK = re.compile(rf"(?:^|#|%(?:25)*23)([0-9a-z]{{{KEY_LENGTH}}})(?![0-9a-z])")
 
-ORGANIZER_NAME = ""  # stands for the organizer, who need not have responded
+ORGANIZER_NAME = ""  # stands for the organizer, who need not have answered
 
 
 def parse_personal_link(text: str) -> str:
@@ -77,7 +77,7 @@ def _prefer_key(aggregate: EventAggregate, credentials: Credentials) -> Credenti
 
 
 def _get_active_credentials(request: HttpRequest) -> Credentials:
-    """Return the active key and the login. `?new` ignores the login, so that somebody else can respond."""
+    """Return the active key and the login. `?new` ignores the login, so that somebody else can answer."""
     key = cookies.get_key(request)
     address = get_client_address(request)
     if "new" in request.GET:
@@ -109,10 +109,10 @@ def get_tab_names(request: HttpRequest, aggregate: EventAggregate) -> list[str]:
 def get_tab_credentials(request: HttpRequest, aggregate: EventAggregate, name: str | None) -> Credentials:
     """Return the credentials of the person to whom a browser tab belongs.
 
-    All tabs share the active key, which changes if somebody else responds in this browser. A tab therefore sends a
+    All tabs share the active key, which changes if somebody else answers in this browser. A tab therefore sends a
     `name`, which selects one of the browser's keys or its login. If `name` is None, the active key is used.
 
-    If that person is gone, the tab belongs to nobody, and its next response creates a new participant.
+    If that person is gone, the tab belongs to nobody, and its next answer creates a new participant.
     """
     if name is not None and (credentials := find_credentials(request, aggregate, name)):
         return credentials

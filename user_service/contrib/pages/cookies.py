@@ -31,7 +31,7 @@ _EVENT_TIMEZONE_CHOICE = "event"
 class Flash(StrEnum):
     """What the visitor has just done. `event_flash.html` has the messages."""
 
-    SAVED = "1"  # a response
+    SAVED = "1"  # an answer
     BOOKED = "booked"
     EDITED = "edited"
     RESCHEDULED = "rescheduled"

@@ -4,11 +4,11 @@ Cookies and forms stay in a browser after a logout. So if a login manages an eve
 there depends on a key that the browser has:
 
 - The browser gets no key, and loses the organizer's key if it had it: `activate_key` and `refresh_keys`.
-- The organizer's response belongs to whoever manages the event: `get_answer_digest`.
+- The organizer's answer belongs to whoever manages the event: `get_answer_digest`.
 - The key in a booking form opens nothing, and works for one user: `build_booking_digest` and `can_resubmit_booking`.
 - After a logout, pages ask for the login instead of a personal link: `has_login` and `belongs_to_login`.
 
-Nor does a browser get a key for any other response that a login owns, or for someone for whom the organizer responds.
+Nor does a browser get a key for any other answer that a login owns, or for someone for whom the organizer answers.
 """
 
 from django.conf import settings
@@ -66,7 +66,7 @@ def _may_keep(key: str | None, event: Event, caller: Caller | None) -> bool:
 
 
 def get_answer_digest(event: Event, credentials: Credentials, *, is_for_other: bool) -> KeyDigest | None:
-    """Return the `key_digest` for a new response, or None if it gets the browser's key."""
+    """Return the `key_digest` for a new answer, or None if it gets the browser's key."""
     if is_for_other:
         return key_digests.generate_unmatched()
     return event.key_digest if credentials.is_organizer(event) else None
@@ -94,7 +94,7 @@ def has_login(event: Event) -> bool:
 
 
 def belongs_to_login(event: Event, participant: Participant) -> bool:
-    """Return whether the participant can log in to edit their response. Pages show them no personal link."""
+    """Return whether the participant can log in to edit their answer. Pages show them no personal link."""
     if participant.owner:
         return not settings.IS_OPEN
     return has_login(event) and event.has_organizer_key(participant)

@@ -13,12 +13,12 @@ def event_path(event_id: str) -> str:
 
 
 def get_answer_params(request: HttpRequest) -> dict[str, str]:
-    """Return the parameters that select whose response an event's page edits. Links back to that page need them."""
+    """Return the parameters that select whose answer an event's page edits. Links back to that page need them."""
     return {name: request.GET.get(name, "") for name in ("person", "new") if name in request.GET}
 
 
 def answer_path(request: HttpRequest, event_id: str) -> str:
-    """Return the path of an event's page, with the response that this request is about."""
+    """Return the path of an event's page, with the answer that this request is about."""
     query = urlencode(get_answer_params(request))
     return f"{event_path(event_id)}?{query}" if query else event_path(event_id)
 

@@ -26,7 +26,7 @@ BUSY, IF_NEEDED, FREE = "busy", "if needed", "free"
 
 
 class Guest(NamedTuple):
-    """A response: the state of each hour that is not busy, by weekday and hour."""
+    """An answer: the state of each hour that is not busy, by weekday and hour."""
 
     hours: Mapping[tuple[str, int], str]
     timezone: str = BERLIN.key
@@ -48,7 +48,7 @@ class Attendance(NamedTuple):
 
 
 class Poll:
-    """A poll in Berlin about the same hours of every weekday, to which these guests have responded."""
+    """A poll in Berlin about the same hours of every weekday, which these guests have answered."""
 
     def __init__(self, users: Service, guests: list[Guest], hours: tuple[int, int] = WHOLE_DAY) -> None:
         self.guests = guests

@@ -23,7 +23,7 @@ def names(api_request: Any, event: CreatedEvent) -> list[str]:
 
 
 def store_legacy_participant(event: CreatedEvent, name: str, key: str) -> None:
-    """Store a copy of Ann's response under another name, as earlier releases did."""
+    """Store a copy of Ann's answer under another name, as earlier releases did."""
     connection = django_redis.get_redis_connection()
     (event_key,) = connection.keys(f"event:*{event.path.rpartition('/')[2]}")
     response = json.loads(connection.hget(event_key, "person:ann"))

@@ -201,7 +201,7 @@ def test_calendar_entry_has_the_body_and_says_how_to_decline(
 def test_time_is_shown_in_the_time_zone_of_the_answer(
     api_request: Any, create_user: Any, lunch: Any, answer: Any, subscribe: Any, receive_emails: Any
 ) -> None:
-    """Nia travels, Ben has responded with his week, and the organizer has not responded."""
+    """Nia travels, Ben has answered with his week, and the organizer has not answered."""
     create_user("nia@example.org", timezone="Europe/Berlin")
     create_user("ben@example.org", timezone="Europe/London")
     morning = {"date": "2030-01-08", "start": "05:00", "end": "09:00"}
@@ -433,7 +433,7 @@ def test_unsubscribing_during_delivery_sends_no_cancellation(
 def test_answer_count_that_release_1_5_reported_is_not_repeated(
     lunch: Any, answer: Any, subscribe: Any, receive_emails: Any
 ) -> None:
-    """That release sent the number of responses, which can exceed the threshold."""
+    """That release sent the number of answers, which can exceed the threshold."""
     subscribe(lunch, lunch.key, "ann@example.org", count="2")
     for name in ("Ben", "Cleo", "Dee"):
         answer(lunch, name)

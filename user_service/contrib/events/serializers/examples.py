@@ -43,7 +43,7 @@ EVENT: dict[str, Any] = {
 
 
 def build_answer(poll: Poll) -> dict[str, Any]:
-    """Return a response that offers all hours of the poll."""
+    """Return an answer that offers all hours of the poll."""
     intervals = [
         {"date" if poll.dates else "day": day, "start": week.format_time(start), "end": week.format_time(end)}
         for day, quarters in poll.hours.items()

@@ -53,7 +53,7 @@ from user_service.contrib.meetings.services.validation import SERIES_NOT_CHECKED
 
 
 class SavedAnswer(NamedTuple):
-    """The result of saving a response. `key` is that of a new participant, unless they got that of the request."""
+    """The result of saving an answer. `key` is that of a new participant, unless they got that of the request."""
 
     event: Event
     participant: Participant
@@ -62,17 +62,17 @@ class SavedAnswer(NamedTuple):
 
 
 def save_answer(event_id: str, name: str, answer_input: AnswerInput, credentials: Credentials) -> SavedAnswer:
-    """Create or replace the response under this name.
+    """Create or replace the answer under this name.
 
     Raises:
         UnknownEvent: There is no such event.
         NameTaken: The name exists, and the credentials are neither that participant's nor the organizer's.
-        EventClosed: The event accepts no more responses.
+        EventClosed: The event accepts no more answers.
         TooManyParticipants: The event is full.
         ValidationError: An interval does not fit the days of the event.
         UnknownUser, PermissionDenied: See `get_answering_user`, `get_marking_user` and `is_locked`.
         Conflict: See `check_can_own`.
-        NotFree: The response has `if_free`, and the participant is not free at the scheduled time.
+        NotFree: The answer has `if_free`, and the participant is not free at the scheduled time.
         PreconditionFailed, Throttled: See `Credentials`.
     """
 
@@ -93,10 +93,10 @@ def save_edited_answer(
     previous_name: str = "",
     holder: Holder = NEW_KEY,
 ) -> SavedAnswer:
-    """Save an edited response, possibly under a new name. Without `answer_input`, only rename the participant.
+    """Save an edited answer, possibly under a new name. Without `answer_input`, only rename the participant.
 
     `previous_name` identifies the participant: it is the name that the form showed, if any. Visitors edit their own
-    response, and the organizer can edit a guest's. The same form can be submitted again, also from another tab, and
+    answer, and the organizer can edit a guest's. The same form can be submitted again, also from another tab, and
     never overwrites a different participant who has `name`.
 
     Raises the same errors as `save_answer`, and UnknownParticipant if there is nobody to rename.
@@ -107,7 +107,7 @@ def save_edited_answer(
         namesake = aggregate.get_participant(name)
         if namesake is None or namesake is edited:
             return edited
-        # The name belongs to another participant. That is only acceptable if the form was for a new response, and
+        # The name belongs to another participant. That is only acceptable if the form was for a new answer, and
         # that participant is the visitor.
         if edited or not credentials.is_participant(namesake):
             raise NameTaken(namesake.name)
@@ -119,9 +119,9 @@ def save_edited_answer(
 def add_participant(
     event_id: str, name: str, answer_input: AnswerInput | None, credentials: Credentials, form_id: str = ""
 ) -> SavedAnswer:
-    """Save the organizer's response for someone else, who has no key until `renew_participant_key` issues one.
+    """Save the organizer's answer for someone else, who has no key until `renew_participant_key` issues one.
 
-    Only the form with this `form_id` can replace that response, by being submitted again. Without an id, nothing can.
+    Only the form with this `form_id` can replace that answer, by being submitted again. Without an id, nothing can.
     Raises the same errors as `save_edited_answer`.
     """
     key_digest = key_digests.of_form("added", f"{form_id or generate_key()} {normalize_name(name)}")
@@ -137,7 +137,7 @@ def add_participant(
 
 
 def attend_as_organizer(event_id: str, credentials: Credentials) -> None:
-    """Give a logged-in organizer who has not responded a response with only the hours of the poll's meetings.
+    """Add an answer with only the hours of the poll's meetings for a logged-in organizer who has none.
 
     Those at which she has another meeting are not reserved. Raises NotFree if that is all of them, and the
     errors of `save_edited_answer`.
@@ -159,7 +159,7 @@ def attend_as_organizer(event_id: str, credentials: Credentials) -> None:
 
 
 def accepts_answers(event: Event, credentials: Credentials, now: datetime) -> bool:
-    """Return whether the event is an open poll. The organizer can always change responses, except in a booking."""
+    """Return whether the event is an open poll. The organizer can always change answers, except in a booking."""
     return event.rules.takes_answers and (event.state(now) is EventState.OPEN or credentials.is_organizer(event))
 
 
@@ -244,7 +244,7 @@ def _check_precondition(
 
 
 def _get_open_poll(event: Event, credentials: Credentials, now: datetime) -> Poll:
-    """Raise EventClosed unless the event accepts responses."""
+    """Raise EventClosed unless the event accepts answers."""
     if event.poll and accepts_answers(event, credentials, now):
         return event.poll
     if event.slot:
@@ -307,6 +307,6 @@ def _put_participant(
 
 
 def _get_answer_gains(old: EventAggregate, new: EventAggregate, now: datetime) -> Gains:
-    """Check a new or changed response for the whole meeting, because it says anew when the participant is free."""
+    """Check a new or changed answer for the whole meeting, because it says anew when the participant is free."""
     changed = {name: other for name, other in new.participants.items() if old.participants.get(name) != other}
     return change_rules.get_gains(None, replace(new, participants=changed), now)

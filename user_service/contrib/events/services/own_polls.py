@@ -6,14 +6,14 @@ from user_service.models import User
 
 
 def get_own_poll_ids(user: User, limit: int) -> list[str]:
-    """Return the latest polls that the user has created or responded to, the newest first."""
+    """Return the latest polls that the user has created or answered, the newest first."""
     event_ids = store.get_user_poll_ids(user.id, limit) if user.id else []
     current_ids = store.find_containing(event_ids, [user.id])
     return [event_id for event_id in event_ids if event_id in current_ids]
 
 
 def get_own_answers(user: User) -> list[tuple[Event, Participant]]:
-    """Return the responses that the user owns, the newest poll first. Sharing rules do not apply to them."""
+    """Return the answers that the user owns, the newest poll first. Sharing rules do not apply to them."""
     event_ids = store.get_user_poll_ids(user.id) if user.id else []
     current_ids = store.find_containing(event_ids, [user.email])
     return [

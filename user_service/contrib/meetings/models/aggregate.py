@@ -58,7 +58,7 @@ class EventAggregate:
 
     @property
     def reserving_participants(self) -> list[tuple[Owner, Participant]]:
-        """Pairs of an owner and their participant, for the responses whose meetings reserve time."""
+        """Pairs of an owner and their participant, for the answers whose meetings reserve time."""
         return [(owner, other) for other in self.participants.values() if (owner := other.owner) and owner.email]
 
     @property
@@ -103,7 +103,7 @@ class EventAggregate:
         return languages
 
     def etag(self, now: datetime) -> str:
-        """Return the entity tag. It changes with every response, and when the event closes."""
+        """Return the entity tag. It changes with every answer, and when the event closes."""
         return f'"{self.version}-{self.event.state(now)}"'
 
     def resolve_name(self, name: str) -> str:
@@ -159,9 +159,9 @@ class EventAggregate:
         return replace(self, event=replace(self.event, absent_records=absent), participants=participants)
 
     def with_organizer_key(self, key_digest: KeyDigest) -> Self:
-        """Replace the organizer's key, also for the responses that were saved with it.
+        """Replace the organizer's key, also for the answers that were saved with it.
 
-        The key that follows a revoked one is for a new organizer, who does not take over those responses.
+        The key that follows a revoked one is for a new organizer, who does not take over those answers.
         """
         is_valid = self.event.key_digest not in (key_digests.NO_KEY, key_digests.REVOKED)
 
@@ -232,7 +232,7 @@ class EventAggregate:
         return self.with_event(replace(self.event, past_schedules=schedules[-MAX_PAST_SCHEDULES:]))
 
     def event_for_user(self, email: str, user_id: str) -> Event | None:
-        """Return the event with only the meetings that this user attends, or None if they own no response."""
+        """Return the event with only the meetings that this user attends, or None if they own no answer."""
         missed_by_answer = [
             compute_missed_dates(self.event, participant)
             for participant in self.participants.values()

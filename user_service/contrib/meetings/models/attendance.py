@@ -41,7 +41,7 @@ def compute_upcoming_left_out(event: Event, participant: Participant, now: datet
 
 
 def compute_reserved_time(event: Event, participant: Participant) -> Intervals:
-    """Return the time that the event takes from the owner of a response, in the event's time zone."""
+    """Return the time that the event takes from the owner of an answer, in the event's time zone."""
     meetings = event.without_meetings(compute_missed_dates(event, participant)).meetings
     return subtract(meetings, get_unreserved_time(event, participant))
 
@@ -82,7 +82,7 @@ def add_meeting_hours(marks: Hours, event: Event, meetings: Iterable[Slot], time
 
 
 def compute_added_intervals(event: Event, participant: Participant, start: int, end: int) -> Intervals:
-    """Return the time that someone else has marked for the owner of a response. It counts like a guest's."""
+    """Return the time that someone else has marked for the owner of an answer. It counts like a guest's."""
     marks = participant.marks
     if not (marks and marks.offered):
         return ()
@@ -100,7 +100,7 @@ def get_lookup_range(event: Event, start: int, end: int) -> tuple[int, int]:
 def compute_taken_days(
     event: Event, participant: Participant, meetings: Intervals, tz: ZoneInfo, lookup_range: tuple[int, int]
 ) -> Intervals:
-    """Return the days of an all-day event that these other meetings take from the owner of a response, who is in `tz`.
+    """Return the days of an all-day event that these other meetings take from the owner of an answer, who is in `tz`.
 
     Any meeting takes its date from a week. A ticked date was chosen despite everyday meetings, so it needs four hours.
     """

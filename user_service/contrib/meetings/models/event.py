@@ -43,7 +43,7 @@ WEEKDAY_EVENT_RETENTION = timedelta(days=90)  # after the last change
 
 
 class EventState(StrEnum):
-    """Whether an event accepts responses. Only an open event does."""
+    """Whether an event accepts answers. Only an open event does."""
 
     OPEN = "open"
     CLOSED = "closed"
@@ -142,10 +142,10 @@ class Event:
         scheduled_user_ids: The users who were participants when the time was scheduled.
         subscribers: Maps the email addresses of organizers, or of the invitees of a booking, to the language in which
             they get notifications.
-        answer_thresholds: Maps email addresses to the number of responses at which they are notified.
+        answer_thresholds: Maps email addresses to the number of answers at which they are notified.
         creator_id: The user whose token created the event.
         withdrawn_names: The display names of the participants who declined the meeting, that is, who removed their
-            response after the event was scheduled.
+            answer after the event was scheduled.
         absent_records: Those participants, and those without whom a booking went ahead, so that they can return.
             A withdrawn name can lack its record. Unlike `EventAggregate.absent_participants`, it includes those who
             were added again.

@@ -83,16 +83,16 @@ class AnswerInterval(NamedTuple):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class AnswerInput:
-    """A validated response. It has one of `email`, `intervals` and `hours`.
+    """A validated answer. It has one of `email`, `intervals` and `hours`.
 
     Attributes:
-        email: The user whose availability is the response.
+        email: The user whose availability is the answer.
         intervals: When a guest is available. They are checked against the days of the event.
         owner_email: The user to whom `intervals` belong, instead of a guest.
         hours: When a guest is available, including the hours that are only possible `if_needed`.
         timezone: The time zone of `intervals` or `hours`. Defaults to that of the event.
         shown_hours: The hours of the event that a form showed, in `shown_timezone`. Defaults to the current ones.
-        if_free: Whether to reject the response if the participant is not free at the scheduled time.
+        if_free: Whether to reject the answer if the participant is not free at the scheduled time.
     """
 
     email: str = ""

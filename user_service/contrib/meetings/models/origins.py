@@ -52,13 +52,13 @@ class _Origin:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Poll(_Origin):
-    """Participants respond, then the organizer picks a time. A poll has either `dates` or `weekdays`.
+    """Participants answer, then the organizer picks a time. A poll has either `dates` or `weekdays`.
 
     Attributes:
         start: The quarter at which each day starts, in `timezone`.
         end: The quarter at which each day ends, exclusive. If it is not after `start`, it is on the next day.
         other_hours: The start and end of days that differ from `start` and `end`.
-        closes_at: When it stops accepting responses, in minutes since the epoch.
+        closes_at: When it stops accepting answers, in minutes since the epoch.
         required_names: The normalized names of the required participants. If it is empty, all count equally.
         former_slot: The meeting that was next when the scheduled time was last canceled or replaced.
     """

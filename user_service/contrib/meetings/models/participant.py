@@ -169,5 +169,5 @@ class Participant:
 
     @property
     def etag(self) -> str:
-        without_schedule = replace(self, unreserved=())  # scheduling does not change the response
+        without_schedule = replace(self, unreserved=())  # scheduling does not change the answer
         return f'"{hashlib.blake2b(without_schedule.encode(), digest_size=8).hexdigest()}"'

@@ -44,7 +44,7 @@ class Needs:
     known_absences: Mapping[str, Collection[date]] = field(default_factory=dict)
 
     def get_gains(self, old: EventAggregate, new: EventAggregate, now: datetime) -> Gains:
-        """Return what to check. The names in `if_free` stay as given. Someone who has not responded is never free."""
+        """Return what to check. The names in `if_free` stay as given. Someone who has not answered is never free."""
         gains = self._get_new_time(old, new, now) if old.event.meetings != new.event.meetings else {}
         if old.event.slot is None:
             return gains
@@ -199,7 +199,7 @@ def _compute_lacking_time(old: Event, user: Participant, meetings: Sequence[Slot
 
 
 def _with_unreserved(event: Event, participant: Participant, time: Intervals) -> Participant:
-    """Store only what the response does not imply: time of meetings that the participant attends, and has marked."""
+    """Store only what the answer does not imply: time of meetings that the participant attends, and has marked."""
     if time:
         time = intersect(time, compute_reserved_time(event, replace(participant, unreserved=())))
     return replace(participant, unreserved=time)

@@ -1,7 +1,7 @@
-"""When the participants of an event are available: guests by their responses, and users by their own availability.
+"""When the participants of an event are available: guests by their answers, and users by their own availability.
 
-A user's availability is only revealed for their seen hours: the hours that the event had when the user responded.
-Otherwise an organizer could read a whole calendar by adding hours. Responses from the first releases do not record the
+A user's availability is only revealed for their seen hours: the hours that the event had when the user answered.
+Otherwise an organizer could read a whole calendar by adding hours. Answers from the first releases do not record the
 seen hours: they cover the event's current hours, until those change.
 
 Hours that a user has marked overrule their calendars, but not their other meetings in W2Meet.
@@ -56,7 +56,7 @@ def get_gain_conflicts(
 
     Args:
         aggregate: The event as it is stored.
-        participants: By name. The value is None for someone who has not responded, and so cannot attend.
+        participants: By name. The value is None for someone who has not answered, and so cannot attend.
         gains: The time to check, by the same names.
         ignored_booking: A booking whose `meetings` are ignored too. Dates that were taken out of it stay reserved.
         counts_unread: Whether time that a calendar could not be read for is a conflict.
@@ -130,7 +130,7 @@ def get_double_bookings(
 ) -> Conflicts:
     """Like `get_gain_conflicts` for users in a poll, but only their other meetings count.
 
-    Unless the caller `sees_all` of those, time that a response does not reveal counts as taken.
+    Unless the caller `sees_all` of those, time that an answer does not reveal counts as taken.
     """
     time_by_name = {name: merge(part for gain in gains[name] for part in gain.time) for name in participants}
     all_time = merge(part for time in time_by_name.values() for part in time)
@@ -153,7 +153,7 @@ def get_double_bookings(
 def get_other_meetings(
     event: Event, participants: Collection[Participant], start: int, end: int
 ) -> dict[str, Intervals]:
-    """Return the time that other events take from the owners of these responses, by name. Omit those without any.
+    """Return the time that other events take from the owners of these answers, by name. Omit those without any.
 
     In an all-day event, that is whole days: see `compute_taken_days`. Hours that someone else has marked are
     left out, or an organizer could read the owner's meetings by marking all hours.
@@ -258,7 +258,7 @@ def _get_invited_time(aggregates: Sequence[EventAggregate], user: Availability) 
 
 
 def get_seen_intervals(event: Event, participant: Participant, start: int, end: int, now: datetime) -> Intervals:
-    """Return the times between `start` and `end` that the participant's response covers."""
+    """Return the times between `start` and `end` that the participant's answer covers."""
     if event.poll is None:
         return ((start, end),)
     hours, timezone_name = participant.resolve_seen_hours(event.poll)

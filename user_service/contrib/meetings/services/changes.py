@@ -135,8 +135,8 @@ def _without_conflicts(gains: Gains, busy: Conflicts) -> Gains:
 
 
 def _get_slots_by_email(aggregate: EventAggregate, gains: Gains) -> dict[str, list[Slot]]:
-    """Return the meetings with a gain, for each user whose time a response reserves."""
-    slots: dict[str, set[Slot]] = {}  # a user can have responded under two names
+    """Return the meetings with a gain, for each user whose time an answer reserves."""
+    slots: dict[str, set[Slot]] = {}  # a user can have answered under two names
     for name, own_gains in gains.items():
         participant = aggregate.get_participant(name)
         if participant and (owner := participant.owner) and owner.email:

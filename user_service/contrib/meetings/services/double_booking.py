@@ -1,4 +1,4 @@
-"""Keep changes other than scheduling from reserving a user's time twice: an undo, a late response, a new time zone."""
+"""Keep changes other than scheduling from reserving a user's time twice: an undo, a late answer, a new time zone."""
 
 from dataclasses import replace
 from functools import partial
@@ -30,7 +30,7 @@ def update_and_reserve(event_id: str, edit: Edit, credentials: Credentials) -> U
 
         return edit(old).map_participants(check_again)
 
-    update = store.update(event_id, edit_unscheduled)  # most responses go to an open poll, and need no check
+    update = store.update(event_id, edit_unscheduled)  # most answers go to an open poll, and need no check
     if update.new.event.slot is None:
         return update
     return change_meeting(
@@ -44,14 +44,14 @@ def update_and_reserve(event_id: str, edit: Edit, credentials: Credentials) -> U
 
 
 def find_double_bookings(credentials: Credentials, old: EventAggregate, new: EventAggregate, gains: Gains) -> Conflicts:
-    """Return the gains that a poll cannot reserve. Only a user may learn of their meetings outside their response."""
+    """Return the gains that a poll cannot reserve. Only a user may learn of their meetings outside their answer."""
     users = [(owner, other) for owner, other in new.reserving_participants if other.name in gains]
     sees_all = all(sees_all_meetings(credentials, owner) for owner, _ in users)
     return get_double_bookings(new.event, {other.name: other for _, other in users}, gains, sees_all=sees_all)
 
 
 def sees_all_meetings(credentials: Credentials, owner: Owner) -> bool:
-    """A response's key is not enough, and neither is a link to another address: the organizer can get both."""
+    """An answer's key is not enough, and neither is a link to another address: the organizer can get both."""
     caller = credentials.own_caller
     is_logged_in = caller is not None and caller.is_self(owner.email)
     return settings.IS_OPEN or is_logged_in or credentials.notification_email == owner.email

@@ -1,4 +1,4 @@
-"""Whose response it is. That is decided when it is made, and only the functions here change it. No name does."""
+"""Whose answer it is. That is decided when it is made, and only the functions here change it. No name does."""
 
 from dataclasses import replace
 from typing import NamedTuple
@@ -24,11 +24,11 @@ from user_service.store import users
 
 
 class Holder(NamedTuple):
-    """Who can change a response, instead of whoever has a key of its own.
+    """Who can change an answer, instead of whoever has a key of its own.
 
     Attributes:
-        user: Gets a new response, or the visitor's own.
-        key_digest: Without `user`, that of a new response: the organizer's, or one that no key matches.
+        user: Gets a new answer, or the visitor's own.
+        key_digest: Without `user`, that of a new answer: the organizer's, or one that no key matches.
     """
 
     user: User | None = None
@@ -39,10 +39,10 @@ NEW_KEY = Holder()
 
 
 def get_answering_user(email: str, credentials: Credentials) -> User:
-    """Return the user whose availability is to be used as a response.
+    """Return the user whose availability is to be used as an answer.
 
     Raises:
-        PermissionDenied: The caller may not respond for this user. An event key does not permit that.
+        PermissionDenied: The caller may not answer for this user. An event key does not permit that.
         UnknownUser: There is no such user.
     """
     caller = credentials.caller
@@ -90,7 +90,7 @@ def _has_answer(aggregate: EventAggregate, user: User) -> bool:
 
 
 def get_user_without_answer(aggregate: EventAggregate, caller: Caller | None) -> User | None:
-    """Return the logged-in user, unless they own a response. A page shows each person only one."""
+    """Return the logged-in user, unless they own an answer. A page shows each person only one."""
     user = get_logged_in_user(caller)
     return None if user is None or _has_answer(aggregate, user) else user
 
@@ -126,14 +126,14 @@ def get_needed_login(participant: Participant | None, credentials: Credentials, 
 
 
 def get_existing_owners(aggregate: EventAggregate) -> set[Owner]:
-    """Return the owners of the responses. Marked hours may still name a user who was deleted through the API."""
+    """Return the owners of the answers. Marked hours may still name a user who was deleted through the API."""
     owners = {owner for owner, _ in aggregate.reserving_participants}
     user_ids = users.get_ids([owner.email for owner in owners]) if owners else {}
     return {owner for owner in owners if user_ids.get(owner.email) == owner.id}
 
 
 def is_organizers_own(aggregate: EventAggregate, participant: Participant) -> bool:
-    """Return whether the organizer's account owns this response.
+    """Return whether the organizer's account owns this answer.
 
     Earlier releases also stored the organizer's key for the users whom a program added with it.
     """
@@ -146,7 +146,7 @@ def is_organizers_own(aggregate: EventAggregate, participant: Participant) -> bo
 
 
 def without_borrowed_key(aggregate: EventAggregate, participant: Participant) -> Participant:
-    """Take the organizer's key from the response of another user, who must not get the organizer's emails."""
+    """Take the organizer's key from the answer of another user, who must not get the organizer's emails."""
     is_borrowed = aggregate.event.has_organizer_key(participant) and not is_organizers_own(aggregate, participant)
     return replace(participant, key_digest=key_digests.generate_unmatched()) if is_borrowed else participant
 
@@ -216,7 +216,7 @@ def check_can_get_key(participant: Participant) -> None:
 
 
 def give_to_key(participant: Participant, key: str) -> Participant:
-    """Give a response a new key. Raises PermissionDenied unless it `can_get_key`.
+    """Give an answer a new key. Raises PermissionDenied unless it `can_get_key`.
 
     The subscription ends, because the links in its emails can decline. The user of a week keeps that of their account.
     """
@@ -236,7 +236,7 @@ def _build_locked_error(participant: Participant) -> PermissionDenied:
 
 
 def _give_to_user(event: Event, participant: Participant, user: User, credentials: Credentials) -> Participant:
-    """Make a response this user's, and end its key. The organizer's own response is known by the organizer's key."""
+    """Make an answer this user's, and end its key. The organizer's own answer is known by the organizer's key."""
     user_id = user.id or users.get_and_ensure_id(user.email).id  # early releases stored users without an id
     is_organizer = credentials.is_organizer(event) or Credentials(caller=credentials.caller).is_organizer(event)
     key_digest = event.key_digest if is_organizer else key_digests.generate_unmatched()

@@ -166,7 +166,7 @@ def get_attendee_conflicts(aggregate: EventAggregate, credentials: Credentials, 
     """Return the upcoming meetings that users attend although they are not free, such as during a later vacation.
 
     Attendees see their own conflicts. The organizer also sees those of others: in a poll within the hours of their
-    response, and in a booking if they share their availability with the organizer. With `slot`, only that meeting is
+    answer, and in a booking if they share their availability with the organizer. With `slot`, only that meeting is
     checked.
     """
     participants = {participant.name: participant for participant in _get_visible_users(aggregate, credentials)}
@@ -221,7 +221,7 @@ def _get_visible_users(aggregate: EventAggregate, credentials: Credentials) -> l
 
 
 def _filter_seen(aggregate: EventAggregate, gains: Gains, now: datetime) -> Gains:
-    """Keep the gains of users within the hours that their response covers. The organizer must not learn about the rest.
+    """Keep the gains of users within the hours that their answer covers. The organizer must not learn about the rest.
 
     Guests are not checked, because only they know when they are free.
     """

@@ -222,7 +222,7 @@ def _get_all_participants(aggregate: EventAggregate) -> list[Participant]:
 
 
 def _get_organizer_ids(aggregate: EventAggregate) -> list[str]:
-    """Return the user who created the event or, if that is not stored, those who responded with the organizer's key."""
+    """Return the user who created the event or, if that is not stored, those who answered with the organizer's key."""
     event = aggregate.event
     if event.creator_id:
         return [event.creator_id]
@@ -233,7 +233,7 @@ def _get_organizer_ids(aggregate: EventAggregate) -> list[str]:
 
 
 def _revoke_organizer_key(aggregate: EventAggregate, organizer: User) -> EventAggregate:
-    """Revoke the organizer's key, also for the responses that were saved with it.
+    """Revoke the organizer's key, also for the answers that were saved with it.
 
     The organizer's id is stored as `creator_id`, so that `remove_from_all_events` can still find and report the event.
     """

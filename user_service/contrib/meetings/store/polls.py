@@ -1,4 +1,4 @@
-"""The index of the polls that each user has created or responded to. An entry can outlast its poll or response."""
+"""The index of the polls that each user has created or answered. An entry can outlast its poll or answer."""
 
 from user_service.contrib.meetings.models import Event
 from user_service.store import keys

@@ -220,7 +220,7 @@ def _build_update_conditions(
     """Return the conditions of an update.
 
     An exclusive update conflicts with any concurrent write. Other updates only watch the event's own field and the
-    participants that they change, so that different participants can respond concurrently.
+    participants that they change, so that different participants can answer concurrently.
     """
     adds_participants = len(new.participants) > len(old.participants)
     is_nearly_full = len(new.participants) > MAX_PARTICIPANTS - _NEARLY_FULL_MARGIN
@@ -250,7 +250,7 @@ def _has_addressees(aggregate: EventAggregate) -> bool:
 
 
 def _build_references(old: EventAggregate, new: EventAggregate, rescheduled_emails: Collection[str] = ()) -> list[str]:
-    """Return whom an update concerns, for the lock of `change_email`. Other participants can respond meanwhile."""
+    """Return whom an update concerns, for the lock of `change_email`. Other participants can answer meanwhile."""
     old_users, new_users = _get_users(old), _get_users(new)
     removed_emails = [email for _name, (email, _id) in old_users - new_users]
     changed_addresses = _get_addresses(old) ^ _get_addresses(new)
@@ -259,7 +259,7 @@ def _build_references(old: EventAggregate, new: EventAggregate, rescheduled_emai
 
 
 def _get_users(aggregate: EventAggregate) -> set[tuple[str, locks.UserReference]]:
-    """Return the users with their names as participants, because one user can respond under several names."""
+    """Return the users with their names as participants, because one user can answer under several names."""
     participants = (*aggregate.participants.values(), *aggregate.event.absent_records)
     return {(other.name, (owner.email, owner.id)) for other in participants if (owner := other.owner) and owner.email}
 

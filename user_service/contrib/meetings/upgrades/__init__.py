@@ -3,7 +3,7 @@
 | release | what it left behind | repair |
 | --- | --- | --- |
 | 1.10 | series and all-day meetings without their local times | `store.save_local_times` |
-| 1.26 | responses that the index of their user's polls lacks | `poll_index.index_answers` |
+| 1.26 | answers that the index of their user's polls lacks | `poll_index.index_answers` |
 | 2.1 | API bookings and their reservations that last only 30 days | `tasks.apply_booking_days` |
 
 The worker repairs when it starts. See `lib.worker.repair_started`.

@@ -1,4 +1,4 @@
-"""Add the responses that 1.26 and older have stored to the index of their users' polls."""
+"""Add the answers that 1.26 and older have stored to the index of their users' polls."""
 
 import logging
 from collections.abc import Callable

@@ -86,9 +86,9 @@ def get_account_language(aggregate: EventAggregate | None, address: str) -> str:
 
 
 def get_accounts(aggregate: EventAggregate | None, addresses: Collection[str]) -> dict[str, User]:
-    """Return the user who reads each address: the owner of its response, or else its own user.
+    """Return the user who reads each address: the owner of its answer, or else its own user.
 
-    The address of a guest's response is omitted, as is any other that leads to no user. `aggregate` is None if the
+    The address of a guest's answer is omitted, as is any other that leads to no user. `aggregate` is None if the
     event was deleted.
     """
     emails = {address: address for address in addresses}
@@ -107,7 +107,7 @@ def get_accounts(aggregate: EventAggregate | None, addresses: Collection[str]) -
 def get_participants(aggregate: EventAggregate, email: str) -> dict[str, Participant]:
     """Return the participants whose notifications go to this address. Several may share one.
 
-    The organizer's address is in `Event.subscribers`, not in their own response.
+    The organizer's address is in `Event.subscribers`, not in their own answer.
     """
     event = aggregate.event
     is_organizer = email in event.organizer_subscribers

@@ -26,7 +26,7 @@ class ParticipantRow:
     name: str
     labels: list[str]
     edit_query: str
-    is_outdated: bool  # the event has hours that the participant has not responded to
+    is_outdated: bool  # the event has hours that the participant has not answered
     conflict_label: str  # says that the participant is expected, but no longer free
     is_undelivered: bool  # the mail server has rejected their invitation
     is_required: bool

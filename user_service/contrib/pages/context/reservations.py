@@ -1,4 +1,4 @@
-"""The notices on what a response reserves once its poll is scheduled."""
+"""The notices on what an answer reserves once its poll is scheduled."""
 
 from collections.abc import Sequence
 from datetime import datetime
@@ -60,9 +60,9 @@ def build_left_out_notice(
 def build_reservation_notice(
     aggregate: EventAggregate, participant: Participant | None, credentials: Credentials, tz: ZoneInfo, now: datetime
 ) -> ReservationNotice | None:
-    """Return the notice, if any, for the owner of the participant's response.
+    """Return the notice, if any, for the owner of the participant's answer.
 
-    For marked hours it reveals the owner's other meetings, so it needs their login: the response's key is not enough.
+    For marked hours it reveals the owner's other meetings, so it needs their login: the answer's key is not enough.
     The page already shows the conflicts of a week.
     """
     event = aggregate.event

@@ -1,4 +1,4 @@
-"""The form with which a participant responds to an event."""
+"""The form with which a participant answers an event."""
 
 from dataclasses import dataclass
 from http import HTTPStatus
@@ -25,7 +25,7 @@ class NameTakenByUser(NameTaken):
 
 
 class NameTakenForOrganizer(NameTaken):
-    """The organizer responds for someone else, and can edit the participant who has this name."""
+    """The organizer answers for someone else, and can edit the participant who has this name."""
 
     def __init__(self, name: str) -> None:
         super().__init__(name)
@@ -42,7 +42,7 @@ class LoginEnded(APIProblem):
 
 
 class AnswerForm(SerializerForm):
-    """All fields of a response except the cells of the grid.
+    """All fields of an answer except the cells of the grid.
 
     The view reads these other inputs of the page directly:
 
@@ -50,7 +50,7 @@ class AnswerForm(SerializerForm):
     - `shown`: The initially selected cells. Only the differences between the two are saved.
     - `asked`: The hours of the event that the visitor has seen, in the time zone `asked_in`.
     - `sure`: The visitor has confirmed a new name.
-    - `claim`: The visitor gives a guest's response to their account, or confirms the hours that someone else has added.
+    - `claim`: The visitor gives a guest's answer to their account, or confirms the hours that someone else has added.
     - `by_itself`: The request is an autosave.
     """
 
@@ -62,7 +62,7 @@ class AnswerForm(SerializerForm):
     timezone = forms.CharField(widget=forms.HiddenInput)  # of the grid
     asked_in = forms.CharField(widget=forms.HiddenInput, required=False)  # the event's time zone at page load
     before = forms.CharField(widget=forms.HiddenInput, required=False)  # the initial name
-    week = forms.CharField(widget=forms.HiddenInput, required=False)  # a user's email, to respond with their week
+    week = forms.CharField(widget=forms.HiddenInput, required=False)  # a user's email, to answer with their week
     confirmed_week = forms.CharField(widget=forms.HiddenInput, required=False)  # replaces `week` after a confirmation
     form_id = forms.CharField(widget=forms.HiddenInput, required=False)  # random, if the organizer adds a participant
     login = forms.CharField(widget=forms.HiddenInput, required=False)  # the id of the user whose login it needs

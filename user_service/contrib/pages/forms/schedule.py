@@ -76,7 +76,7 @@ def parse_series_date(text: str) -> date:
 
 
 def _get_unseen_names(data: QueryDict, aggregate: EventAggregate) -> list[str]:
-    """Return the participants who have responded since the page was loaded."""
+    """Return the participants who have answered since the page was loaded."""
     if "known" not in data:
         return []
     seen_names = set(data.get("known", "").split("/"))

@@ -1,4 +1,4 @@
-"""The page of an event, on which participants respond."""
+"""The page of an event, on which participants answer."""
 
 from dataclasses import replace
 from http import HTTPStatus
@@ -60,7 +60,7 @@ from user_service.models import User
 
 
 class EventDetailView(EventPageView):
-    """The page of an event: the visitor's response, and the availability of the group.
+    """The page of an event: the visitor's answer, and the availability of the group.
 
     With `?person=NAME` the organizer edits that participant, and with `?person=` adds a new one. An open tab polls with
     `?as=NAME&timezone=ZONE`, see `get_tab_credentials` and `get_page_timezone`.
@@ -121,7 +121,7 @@ class EventDetailView(EventPageView):
         return response
 
     def _get_success_url(self, aggregate: EventAggregate, credentials: Credentials, saved: Participant) -> str:
-        """Return the URL of the saved response. It has the tab's name if that is new, or needs another key."""
+        """Return the URL of the saved answer. It has the tab's name if that is new, or needs another key."""
         params = {}
         tab_name = get_tab_name(aggregate, credentials)
         if self._is_editing_other(aggregate.event, credentials):
@@ -180,7 +180,7 @@ class EventDetailView(EventPageView):
             raise Conflict(gettext("This answer was removed meanwhile. Save it to answer again."))
 
     def _check_same_name(self, aggregate: EventAggregate, form_state: AnswerFormState, owner: User | None) -> None:
-        """Raise ConfirmationRequired if the name differs from that of the response, or else from that of its owner."""
+        """Raise ConfirmationRequired if the name differs from that of the answer, or else from that of its owner."""
         data = form_state.form.cleaned_data
         name = data["name"]
         if not name or aggregate.get_participant(name) or "sure" in self.request.POST:
@@ -194,7 +194,7 @@ class EventDetailView(EventPageView):
         raise ConfirmationRequired(gettext("Is %(before)s now called %(name)s?") % {"before": before, "name": name})
 
     def _check_same_user(self, credentials: Credentials, form: AnswerForm, participant: Participant) -> None:
-        """Raise ConfirmationRequired if a user's week would replace what seems to be the response of someone else."""
+        """Raise ConfirmationRequired if a user's week would replace what seems to be the answer of someone else."""
         email = form.cleaned_data["week"]
         if not email or form.cleaned_data["confirmed_week"]:
             return

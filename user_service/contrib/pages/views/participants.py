@@ -181,7 +181,7 @@ class AbsenceView(EventPageView):
 class SwitchParticipantView(EventPageView):
     """Change the active key: to that of a personal link (`key`), of an earlier visitor (`person`), or to a new one.
 
-    A new key is for the logged-in user if they have not responded, unless the visitor says that they are a `guest`.
+    A new key is for the logged-in user if they have not answered, unless the visitor says that they are a `guest`.
     """
 
     def post(self, request: HttpRequest, event_id: str) -> HttpResponse:
@@ -201,7 +201,7 @@ class SwitchParticipantView(EventPageView):
                 key = generate_key()
                 has_own_tab = authentication.get_tab_name(aggregate, Credentials(caller=caller)) is not None
                 if has_own_tab or "guest" in request.POST:
-                    url += "&new"  # otherwise the response would be that of the logged-in user
+                    url += "&new"  # otherwise the answer would be that of the logged-in user
         response = HttpResponseRedirect(url)
         activate_key(request, response, aggregate.event, key, caller)
         return response

@@ -90,7 +90,7 @@ class SubscriptionView(ConfirmView):
         is_organizer = credentials.is_organizer(event)
         participant = credentials.get_own_participant(aggregate)
         if not (event.slot or is_organizer or participant):
-            return super().get(self.request, event_id)  # the visitor has to respond first
+            return super().get(self.request, event_id)  # the visitor has to answer first
 
         credentials.check_rate_limit(RateLimit.EMAIL)
         try:
@@ -157,7 +157,7 @@ def _get_participant_key(aggregate: EventAggregate, key: str | None) -> str:
 
 
 def _parse_answer_count(text: str) -> int:
-    """Parse the number of responses at which the organizer gets an email. 0 means no such email."""
+    """Parse the number of answers at which the organizer gets an email. 0 means no such email."""
     try:
         count = int(text)
     except ValueError:

@@ -28,7 +28,7 @@ def _read_window(result: Any) -> tuple[str, str]:
 
 @pytest.fixture
 def create_event_with_guest(create_event: Any, answer: Any) -> Any:
-    """Return a function that creates an event with a response by Ben."""
+    """Return a function that creates an event with an answer by Ben."""
 
     def create_event_with_guest(**fields: Any) -> Any:
         event = create_event(**fields)

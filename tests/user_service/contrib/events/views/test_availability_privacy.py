@@ -1,4 +1,4 @@
-"""What the link of an event and its organizer can find out about users who respond with their availability."""
+"""What the link of an event and its organizer can find out about users who answer with their availability."""
 
 import json
 import re
@@ -52,7 +52,7 @@ def free(result: Any, name: str = "Nick") -> list[str]:
 
 @pytest.fixture
 def event(create_event: Any, api_request: Any, ann: str) -> CreatedEvent:
-    """An event of one hour on two days, to which Ann responds with her availability, as Nick."""
+    """An event of one hour on two days, which Ann answers with her availability, as Nick."""
     created: CreatedEvent = create_event(timezone="UTC", start="02:00", end="03:00")
     assert api_request("PUT", f"{created.path}/people/Nick", {"email": ann}).status_code == 201
     return created
@@ -179,7 +179,7 @@ def test_answers_of_earlier_releases_keep_the_hours_that_the_event_had(api_reque
 
 
 def forget_hours(event: CreatedEvent) -> None:
-    """Store the response as release 1.2 did."""
+    """Store the answer as release 1.2 did."""
     connection = django_redis.get_redis_connection()
     (key,) = connection.keys(f"event:*{event.path.rpartition('/')[2]}")
     response = json.loads(connection.hget(key, "person:nick"))

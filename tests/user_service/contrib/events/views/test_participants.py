@@ -1,4 +1,4 @@
-"""Responses of guests and users, and who can change them."""
+"""Answers of guests and users, and who can change them."""
 
 from concurrent.futures import ThreadPoolExecutor
 from datetime import UTC, datetime

@@ -1,4 +1,4 @@
-"""Renamed participants and namesakes. No response is lost, or attributed to someone else."""
+"""Renamed participants and namesakes. No answer is lost, or attributed to someone else."""
 
 from typing import Any
 
@@ -29,7 +29,7 @@ def people(api_request: Any) -> Any:
 def save(
     event: Any, key: str, name: str, previous_name: str | None, answer_input: AnswerInput | None = ONE_HOUR
 ) -> str:
-    """Save a response as the page does, and return the participant's name. Without `previous_name`, add someone."""
+    """Save an answer as the page does, and return the participant's name. Without `previous_name`, add someone."""
     event_id = event.path.removeprefix("/events/")
     if previous_name is None:
         return add_participant(event_id, name, answer_input, Credentials(key), "form").participant.name
@@ -86,7 +86,7 @@ def test_organizer_adds_and_edits_other_participants(lunch: Any, answer: Any, pe
     for _ in range(2):
         assert save(lunch, lunch.key, "Cleo", None) == "Cleo"
         assert save(lunch, lunch.key, "Benny", "Ben") == "Benny"
-    # The organizer's own response is none of these.
+    # The organizer's own answer is none of these.
     assert save(lunch, lunch.key, "Max", "") == "Max"
 
     assert people(lunch) == ["Benny*", "Cleo*", "Max*"]

@@ -26,7 +26,7 @@ from user_service.store import users
 
 @pytest.fixture
 def choir(create_event, api_request, create_user, time_machine):
-    """An event on Tuesdays, to which Ann has responded with her availability."""
+    """An event on Tuesdays, which Ann has answered with her availability."""
     time_machine.move_to("2030-01-01T00:00:00Z")  # a week answers a poll on weekdays only for a year
     event = create_event(**CHOIR)
     create_user("ann@example.org", availability=ALWAYS)

@@ -1,4 +1,4 @@
-"""Events with ACCESS=token: guests only need the link, and users need a token to respond with their availability."""
+"""Events with ACCESS=token: guests only need the link, and users need a token to answer with their availability."""
 
 from typing import Any
 
@@ -175,7 +175,7 @@ def test_new_answers_are_rate_limited_per_address(api_request: Any, lunch: str) 
         return api_request("PUT", f"{lunch}/people/{name}", key or None, {"intervals": []}, **headers)
 
     school, key = "203.0.113.1", answer("Ann", "203.0.113.1").json()["key"]
-    # Neither corrections nor rejected responses count as new ones.
+    # Neither corrections nor rejected answers count as new ones.
     assert {answer("Ann", school, key).status_code for _ in range(REQUESTS_PER_MINUTE[RateLimit.CREATE])} == {200}
     assert {answer("Ann", school).status_code for _ in range(REQUESTS_PER_MINUTE[RateLimit.CREATE])} == {403}
     assert {answer(number, school).status_code for number in range(MAX_PARTICIPANTS - 1)} == {201}

@@ -27,7 +27,7 @@ QUERY_PATHS = {
 
 @pytest.fixture
 def lunch(api_request: APIRequest, ann: str) -> str:
-    """The id of an event, to which Ann responds with her availability."""
+    """The id of an event, which Ann answers with her availability."""
     event = str(api_request("POST", "/events", ann, LUNCH).json()["id"])
     assert api_request("PUT", f"/events/{event}/people/Nick", ann, {"email": ANN}).status_code == 201
     return event

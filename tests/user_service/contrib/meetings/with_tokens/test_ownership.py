@@ -1,4 +1,4 @@
-"""The owner of a response is decided when it is made. Dora has an account, and Ann organizes the poll."""
+"""The owner of an answer is decided when it is made. Dora has an account, and Ann organizes the poll."""
 
 from dataclasses import replace
 

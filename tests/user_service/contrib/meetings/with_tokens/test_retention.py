@@ -65,7 +65,7 @@ CHANGES = {
     "reopen": (create_postponed_poll, REOPEN),
     "edit": (create_postponed_poll, REOPEN, api("PATCH", "", {"title": "Tea"})),
     "answer": (create_postponed_poll, REOPEN, api("PUT", "/people/Dan", {"intervals": []})),
-    "remove a response": (create_postponed_poll, REOPEN, api("DELETE", "/people/Ben")),
+    "remove an answer": (create_postponed_poll, REOPEN, api("DELETE", "/people/Ben")),
     "new personal link": (create_postponed_poll, REOPEN, api("POST", "/people/Ben/key")),
     "new organizer's key": (create_postponed_poll, REOPEN, command("show_event", "{}", "--new-key")),
     "change_email": (create_postponed_poll, REOPEN, command("change_email", "ben@example.org", "b@example.org")),

@@ -281,7 +281,7 @@ def test_busy_or_unknown_users_cannot_be_invited(organizer: Client, guest: Clien
     assert organizer.post(f"{path}/invite", form | {"email": "eve"}).status_code == 400
     poll = create(organizer)
     organizer.post(f"{poll}/invite", read_form(organizer.get(poll)) | {"email": CLEO})
-    assert "Cleo" not in organizer.get(poll).text, "participants of a poll respond themselves"
+    assert "Cleo" not in organizer.get(poll).text, "participants of a poll answer themselves"
 
 
 def test_series_requires_each_attendee_to_be_free_at_least_once(

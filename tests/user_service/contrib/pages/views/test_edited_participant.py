@@ -1,4 +1,4 @@
-"""Links and redirects lead back to the response that is being edited."""
+"""Links and redirects lead back to the answer that is being edited."""
 
 import re
 from html import unescape
@@ -17,7 +17,7 @@ NAME, QUERY = "Dora & Co", "?person=Dora+%26+Co"
 
 @pytest.fixture
 def path(visitor: Client) -> str:
-    """The visitor's poll, with two responses."""
+    """The visitor's poll, with two answers."""
     path = create(visitor)
     save(visitor, path, "Ann", f"{DAY}.09")
     save(Client(), path, NAME, f"{DAY}.10")

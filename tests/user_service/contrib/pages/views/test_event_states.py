@@ -1,4 +1,4 @@
-"""The event page in each state: after the first response, once scheduled, and when its hours have passed."""
+"""The event page in each state: after the first answer, once scheduled, and when its hours have passed."""
 
 import gzip
 import re
@@ -177,7 +177,7 @@ def test_saving_again_keeps_selected_past_hours(
 
 
 def get_answer_intervals(intervals: list[dict[str, Any]], zone: str) -> list[tuple[datetime, datetime, bool]]:
-    """Return the intervals of a response in UTC."""
+    """Return the intervals of an answer in UTC."""
     return [
         (
             *(

@@ -1,4 +1,4 @@
-"""Bob's pages list the polls in which he has responded."""
+"""Bob's pages list the polls in which he has answered."""
 
 import pytest
 

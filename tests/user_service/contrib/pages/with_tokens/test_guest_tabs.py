@@ -50,7 +50,7 @@ def dora(create_user, create_token):
 
 @pytest.fixture
 def poll(request, api_request, ann, dora, time_machine):
-    """Dora has also responded, with her week, and has subscribed."""
+    """Dora has also answered, with her week, and has subscribed."""
     state = getattr(request, "param", "open")
     poll = Poll(api_request, ann, **get_poll_fields(state))
     poll.call("PUT", "/people/Dora", {"email": DORA}, key=dora)

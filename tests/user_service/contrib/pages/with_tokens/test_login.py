@@ -198,7 +198,7 @@ def test_failed_logout_still_forgets_events_and_prompts_at_the_provider(ann: str
 
 
 def test_throttled_user_is_not_treated_as_a_guest(api_request: APIRequest, ann: str, settings: Any) -> None:
-    """Otherwise the page would save a response that does not belong to the user."""
+    """Otherwise the page would save an answer that does not belong to the user."""
     lunch = {"title": "Lunch", "timezone": "UTC", "dates": ["2030-01-07"], "start": "11:00", "end": "15:00"}
     page = api_request("POST", "/events", ann, lunch)["Location"].replace("/events/", "/event/")
     browser = log_in(ann)

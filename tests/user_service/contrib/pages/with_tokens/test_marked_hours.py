@@ -1,4 +1,4 @@
-"""Dora is logged in, and marks Monday at 9:00 in Ann's poll. That response is hers, and its meeting takes her time."""
+"""Dora is logged in, and marks Monday at 9:00 in Ann's poll. That answer is hers, and its meeting takes her time."""
 
 import json
 from dataclasses import replace

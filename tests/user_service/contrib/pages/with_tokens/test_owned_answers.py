@@ -1,4 +1,4 @@
-"""Dora responds with her week on her laptop. On her phone, which has only her login, she then enters hours."""
+"""Dora answers with her week on her laptop. On her phone, which has only her login, she then enters hours."""
 
 import pytest
 from django_redis import get_redis_connection

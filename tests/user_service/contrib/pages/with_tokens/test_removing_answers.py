@@ -1,4 +1,4 @@
-"""Removing one's own response does what its confirmation says."""
+"""Removing one's own answer does what its confirmation says."""
 
 from tests.support.access.tokens import BOB
 from tests.support.pages.page_polls import AFTER_MEETING, BEN, SLOT, Poll, open_browser, press, read_text

@@ -1,4 +1,4 @@
-"""A response never replaces that of someone else unasked, even if both come from one browser."""
+"""An answer never replaces that of someone else unasked, even if both come from one browser."""
 
 import re
 from typing import Any
@@ -45,7 +45,7 @@ def get_answers(path: str) -> dict[str, Participant]:
 
 
 def log_in_after_guest(path: str, name: str, token: str) -> Client:
-    """Return a browser that has the key of a guest's response, and then a login."""
+    """Return a browser that has the key of a guest's answer, and then a login."""
     guest, browser = Client(), log_in(token)
     assert answer(guest, path, name=name, free=TEN).status_code == 302
     browser.cookies[KEY_COOKIE] = guest.cookies[KEY_COOKIE].value

@@ -44,7 +44,7 @@ def visit(key: str = "", other_key: str = "", token: str | None = None) -> Clien
 
 @pytest.fixture
 def poll(api_request: APIRequest, ann: str) -> str:
-    """The id of Ann's poll, to which the guests Cleo and Dan have responded. Cleo has corrected her name from Clio."""
+    """The id of Ann's poll, which the guests Cleo and Dan have answered. Cleo has corrected her name from Clio."""
     event_id: str = api_request("POST", "/events", ann, LUNCH).json()["id"]
     for name, key in (("Clio", CLEO), ("Cleo", CLEO), ("Dan", DAN)):
         answering.save_edited_answer(event_id, name, AnswerInput(), Credentials(key))
@@ -258,7 +258,7 @@ def test_participant_can_neither_add_others_nor_renew_a_key(poll: str) -> None:
 
 
 def test_rename_reaches_only_the_answer_that_the_form_showed(poll: str) -> None:
-    answering.save_answer(poll, "Eve", AnswerInput(), Credentials(DAN))  # one key for two responses
+    answering.save_answer(poll, "Eve", AnswerInput(), Credentials(DAN))  # one key for two answers
 
     with pytest.raises(NameTaken):
         answering.save_edited_answer(poll, "Dan", None, Credentials(DAN), "Eve")

@@ -1,4 +1,4 @@
-// A participant's response. The Save button is only needed for a first response without any marked hour.
+// A participant's answer. The Save button is only needed for a first answer without any marked hour.
 
 import { Autosave, hasSameCells, readCells, readSavedCells } from "../common/autosave.js";
 import { countGroup, getCommonGroup } from "./event-attendance.js";
@@ -73,7 +73,7 @@ export class AnswerAutosave extends Autosave {
     return hasAnswer && Boolean(this.nameField.value.trim()) && !isTyping;
   }
 
-  /** Phones show only a few days at once. A first response leaves the others unanswered, so point them out. */
+  /** Phones show only a few days at once. A first answer leaves the others unanswered, so point them out. */
   getStatus(isUnsaved) {
     if (isUnsaved && !this.nameField.value) return gettext("Write your name.");
     const unseenDays = [...this.form.querySelectorAll("thead th")].filter((header) => header.querySelector("[name=asked]:disabled"));

@@ -8,7 +8,7 @@ const MAX_LIST_ITEMS = 4; // names or dates
 const MAX_MISSING_NAMES = 10;
 const { lang } = document.documentElement;
 const listFormat = new Intl.ListFormat(lang.startsWith("en") ? "en-GB" : lang);
-const selectedStarts = new Set(); // the starts that the organizer has selected, which are preserved when new responses arrive
+const selectedStarts = new Set(); // the starts that the organizer has selected, which are preserved when new answers arrive
 
 /** Returns an option for each possible start within a suggestion. Without `minutes`, the meeting fills all of it. */
 function renderStartOptions({ start, end, available, skipped, absences }, minutes, { getTimeFormatter, formatDayPrefix }) {
@@ -49,7 +49,7 @@ function renderScheduleActions(options, title, isPrimary) {
   return createElement("div", { className: "actions" }, options.length > 1 ? select : "", button);
 }
 
-/** Describes who can attend. It only says "everyone" if the event has a quorum, and that many have responded. */
+/** Describes who can attend. It only says "everyone" if the event has a quorum, and that many have answered. */
 function formatAttendance({ available, missing }, hasQuorum) {
   const values = { count: available.length, name: available[0], names: formatShortList(sortNames(missing), MAX_MISSING_NAMES) };
   const areSeveral = available.length > 1;

@@ -146,7 +146,7 @@ export function renderGroup() {
 
   const showHeatmap = () => loadSection("heatmap", loadHeatmap);
   const collapsedHeatmap = document.querySelector("details:not([open]) > #heatmap");
-  // The grid of the response form shows the numbers of the heat map, so it needs them at once.
+  // The grid of the answer form shows the numbers of the heat map, so it needs them at once.
   if (collapsedHeatmap && !document.getElementById("answer")) collapsedHeatmap.parentElement.addEventListener("toggle", showHeatmap, { once: true });
   else showHeatmap();
 }

@@ -6,7 +6,7 @@ import { showOthersCounts } from "./event-answer.js";
 import { renderParticipantTable } from "./event-table.js";
 
 const COLOR_LEVELS = 9; // as in heat.css
-let visibleDays = []; // preserves the page when new responses arrive
+let visibleDays = []; // preserves the page when new answers arrive
 
 /** Describes who can come in a cell, which is a list of quarters. */
 function formatCellAttendance(cell, attendance) {

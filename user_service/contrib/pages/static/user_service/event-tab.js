@@ -1,6 +1,6 @@
 // Keeps a tab with its participant, although all tabs of a browser share the active key of a poll. The tab remembers a
 // name, and sends it as the parameter `as`: see `get_tab_credentials`. The organizer's name is "", and a visitor who has
-// not responded has none (null).
+// not answered has none (null).
 
 const { dataset } = document.getElementById("event");
 const storageKey = `w2meet-tab ${location.pathname}`;

@@ -92,7 +92,7 @@ async function refresh() {
     versionById.set(section.id, version);
   }
   if (sections.some(({ id }) => id === "heading")) document.title = newPage.title;
-  const newForm = newPage.getElementById("answer"); // missing if the poll takes no more responses
+  const newForm = newPage.getElementById("answer"); // missing if the poll takes no more answers
   if (newForm) autosave?.takeNews(newForm, requestedAt);
   // Keep the grid under the pointer. But a visitor who reads something above it must not be scrolled away from that.
   if (previousGridTop < innerHeight) scrollBy(0, getGridTop() - previousGridTop);
