@@ -194,7 +194,8 @@ class Service(Server):
         self.name = name
         self.url = f"http://{HOST}:{port or free_port()}"
         # The test package that starts it may use other settings, and a service with tokens on the same Redis.
-        settings = {"DJANGO_SETTINGS_MODULE": f"{name.replace('-', '_')}.settings", "ACCESS": "open"}
+        access = os.environ.get("ACCESS") or "open"
+        settings = {"DJANGO_SETTINGS_MODULE": f"{name.replace('-', '_')}.settings", "ACCESS": access}
         super().__init__(run.build_gunicorn_command(name, self.url), settings | env)
 
     @property
