@@ -254,7 +254,7 @@ def test_previous_release_ignores_the_mark_of_tokens_and_keeps_it(release, tmp_p
 
         assert fetch_status(Service("user-service", **settings, ACCESS="token")) == 401
         assert fetch_status(OldService(release, "user-service", **settings)) == 200
-        assert fetch_status(Service("user-service", **settings)) == 503
+        assert fetch_status(Service("user-service", **settings, ACCESS="")) == 503
 
 
 @pytest.mark.extended
