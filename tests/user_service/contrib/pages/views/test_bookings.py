@@ -93,7 +93,8 @@ def test_submitting_twice_creates_one_booking(organizer: Client, guest: Client, 
 
     assert first.status_code == 302
     assert first["Location"] == second["Location"] == third["Location"]
-    assert '<bdi>Ben</bdi> <span class="small danger">Declined' in read_markup(organizer.get(first["Location"]))
+    markup = " ".join(read_markup(organizer.get(first["Location"])).split())
+    assert '<bdi>Ben</bdi> <span class="small danger">Declined' in markup
 
 
 def test_submitting_again_corrects_the_title_and_the_place(organizer: Client, attendees: Any, api_request: Any) -> None:
