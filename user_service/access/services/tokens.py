@@ -254,8 +254,8 @@ def _is_valid_for(token: Token, user: User | None) -> bool:
     if user is None:
         return bool(settings.SIGN_UP)
     if user.accounts and token.account not in user.accounts:
-        # The user has moved to an email with which someone else had logged in, or the session is from release 1.4 or
-        # earlier, which admitted any account with this email.
+        # The user has moved to an email with which someone else had logged in, or the session is so old that it was
+        # given to any account with this email.
         return False
     if user.id == token.user_id:
         return True

@@ -55,7 +55,7 @@ def _compute_alert(old: Calendar, synced: Calendar, now: int) -> Alert | None:
         return None
     if old.alert and old.alert.state == AlertState.DONE:
         return old.alert
-    if old.alert is None and needs_owner(old):  # it failed before the upgrade from 1.26, which must send no emails
+    if old.alert is None and needs_owner(old):  # its failure was stored without an alert: an upgrade sends no emails
         return Alert(AlertState.DONE, now)
     if not needs_owner(synced):
         return None

@@ -193,7 +193,7 @@ def sync_upload(calendar: Calendar, user: User, start: int, end: int) -> Calenda
 
 def sync_file(calendar: Calendar, user: User, start: int, end: int) -> Calendar:
     """Parse the compressed file in `cached_content`, and replace it with its reduced form."""
-    # Up to 1.10, an upload that had been reduced got no digest either.
+    # A reduced upload can be stored without a digest too, but then its state is OK.
     is_new_upload = calendar.kind == CalendarKind.UPLOAD and not calendar.digest and calendar.state != CalendarState.OK
     options = _build_parse_options(calendar, user, start, end)._replace(is_new_upload=is_new_upload)
     [result], [reduced_file] = _parse_in_sandbox(files.parse_compressed_file, calendar.cached_content, options)

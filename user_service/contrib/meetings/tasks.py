@@ -43,7 +43,7 @@ def apply_timezone_rules(should_continue: Callable[[], bool], **kwargs: Any) -> 
 def apply_booking_days(should_continue: Callable[[], bool], **kwargs: Any) -> None:
     """Keep the stored API bookings for BOOKING_DAYS, and restore the past reservations by which lists find them.
 
-    A process with a shorter period, such as one of 2.1, drops a user's oldest reservations whenever it writes any.
+    A process with a shorter period drops a user's oldest reservations whenever it writes any.
     """
     now = current_minute()
     start, end = now - store.get_retention(BOOKING_ID_PREFIX) // MINUTE, now - RETENTION // MINUTE

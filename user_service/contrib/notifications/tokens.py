@@ -24,7 +24,7 @@ class Subscription:
     participant_digest: str
     answer_count: int
     language: str
-    participant_key: str = ""  # absent in links from release 1.5
+    participant_key: str = ""  # absent in the oldest links
 
 
 def make_opt_in_token(event_id: str, subscription: Subscription) -> str:

@@ -187,7 +187,7 @@ class ApiBooking(_Origin):
         booked_by_id: The user who made it, and who alone may change it with the scope `bookings`. Unlike
             `Event.creator_id`, this makes nobody an organizer.
         needed_attendee_count: Set while a deleted attendee has no substitute. It is a count and not a flag, so that it
-            also ends if release 2.1 adds the substitute.
+            also ends if the substitute is added by a release that does not know this field.
         replaces: The date of a series that it was booked for, as the series' event id and the date. This tells a
             repeated request from one that names another date.
     """

@@ -64,7 +64,7 @@ class Participant:
         is_optional: A page booking takes place without them if they are not free.
         was_required: In the record of a decline: the poll required them, and does again if they return.
         declined_slots: In the record of a decline: the poll's meetings at that time. Empty if its author has deleted
-            the answer, or declined before 2.2.
+            the answer, or if the decline was stored without them.
         unknown_fields: Fields that another release stored. They are written back, and never shown.
     """
 

@@ -101,7 +101,7 @@ class AccountState:
         """Raise KeyError for an empty state, or one of an earlier release that lacks a required key."""
         location = Location(data["urls"], data["is_calendar"], data["addresses"], data["others"])
         if not data.get("is_verified"):
-            # Up to 1.25, these URLs could be those of a redirect's host, which must not get the password.
+            # Unverified URLs could be those of a redirect's host, which must not get the password.
             location = location.without_urls()
         return cls(
             account_hash=data["account"],
