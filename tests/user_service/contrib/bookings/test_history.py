@@ -127,6 +127,18 @@ def test_archive_survives_a_forgotten_setting(book, settings, time_machine, api_
     assert [item["id"] for item in page["results"]] == ["exam"]
 
 
+def test_write_that_changes_nothing_does_not_shorten_the_life_of_a_booking(book, settings):
+    settings.BOOKING_DAYS = 3650
+    book("exam", hour(9))
+    event_id = derive_booking_event_id("exam")
+    settings.BOOKING_DAYS = 400
+
+    store.update(event_id, without_stored_id)
+    assert book("exam", hour(9)).status_code == 200
+
+    assert get_days_kept(event_id) == 3650
+
+
 def test_worker_restores_the_reservations_that_a_shorter_period_has_dropped(book, book_later, list_first_day, settings):
     book("exam", hour(9))  # before a rollback
     settings.BOOKING_DAYS = 30

@@ -1,6 +1,5 @@
 """The layout of an event's Redis hash: its fields, and how they are decoded and written."""
 
-import time
 from collections.abc import Mapping, Sequence
 from datetime import timedelta
 from typing import Any
@@ -68,9 +67,9 @@ def build_save_commands(
         command("HINCRBY", key, REVISION_FIELD, new.revision - old.revision),
         command("HSET", key, _CHANGED_AT_FIELD, new.changed_at),
     ]
+    if old.is_saved and (new.changed_at, new.event) == (old.changed_at, old.event):
+        return commands  # a longer BOOKING_DAYS may have set its expiry, which only a change brings forward
     expiry = compute_expiry(new.event, new.changed_at, get_retention(new.event.id))
-    if old.is_saved and expiry <= time.time():  # a longer BOOKING_DAYS has kept it, and a write must not delete it
-        return commands
     return [*commands, command("EXPIREAT", key, expiry)]
 
 
