@@ -8,8 +8,7 @@ from django.utils.translation import gettext, gettext_lazy
 from rest_framework.exceptions import PermissionDenied
 
 from common.exceptions import APIProblem, Conflict, ServiceUnavailable, format_names
-from user_service.access.crypto import PREFIX as SECRET_PREFIX
-from user_service.models import MAX_OVERRIDES, Token
+from user_service.models import MAX_OVERRIDES, TOKEN_PREFIX, Token
 
 
 class UnknownUser(APIProblem):
@@ -105,7 +104,7 @@ class UnknownToken(APIProblem):
     default_code = "unknown-token"
 
     def __init__(self, email: str, token_id: str) -> None:
-        if token_id.startswith(SECRET_PREFIX):
+        if token_id.startswith(TOKEN_PREFIX):
             super().__init__(
                 "This is a token, not its id. Nothing has changed. Look up the id with list_tokens or GET /tokens, "
                 "where hint is the end of the token."

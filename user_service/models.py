@@ -23,6 +23,7 @@ from user_service.upgrades.records import parse_legacy_record
 
 MAX_WEEK_INTERVALS = 1000  # in one request
 MAX_OVERRIDES = 1000  # per user
+TOKEN_PREFIX = "w2m_"  # noqa: S105  the public start of every secret
 
 # For each date, a bitmask of the quarters of an hour in which the user is available.
 Overrides = Mapping[date, int]

@@ -5,7 +5,8 @@ import secrets
 import string
 import zlib
 
-PREFIX = "w2m_"
+from user_service.models import TOKEN_PREFIX
+
 _BASE62 = string.digits + string.ascii_uppercase + string.ascii_lowercase
 _RANDOM_LENGTH = 30  # 178 bits
 _CHECKSUM_LENGTH = 6
@@ -13,14 +14,14 @@ _CHECKSUM_LENGTH = 6
 
 def generate_secret() -> str:
     random_part = "".join(secrets.choice(_BASE62) for _ in range(_RANDOM_LENGTH))
-    return f"{PREFIX}{random_part}{_compute_checksum(random_part)}"
+    return f"{TOKEN_PREFIX}{random_part}{_compute_checksum(random_part)}"
 
 
 def is_well_formed(secret: str) -> bool:
     """Return whether the format and the checksum are correct."""
-    random_part = secret[len(PREFIX) : -_CHECKSUM_LENGTH]
+    random_part = secret[len(TOKEN_PREFIX) : -_CHECKSUM_LENGTH]
     return (
-        secret.startswith(PREFIX)
+        secret.startswith(TOKEN_PREFIX)
         and len(random_part) == _RANDOM_LENGTH
         and secret.endswith(_compute_checksum(random_part))
     )
