@@ -8,14 +8,8 @@ from django.utils import timezone
 from common.exceptions import UnknownEvent
 from user_service.access.models import Caller
 from user_service.contrib.bookings.exceptions import UnknownBooking
-from user_service.contrib.bookings.models import (
-    BookingInput,
-    get_etags,
-)
-from user_service.contrib.bookings.permissions import (
-    check_attendees,
-    check_can_change_booking,
-)
+from user_service.contrib.bookings.models import BookingInput, get_etags
+from user_service.contrib.bookings.permissions import check_attendees, check_can_change_booking
 from user_service.contrib.bookings.services.attendees import get_attendees
 from user_service.contrib.bookings.services.lookups import booking_event_id
 from user_service.contrib.bookings.services.records import (
@@ -35,9 +29,7 @@ from user_service.contrib.bookings.services.replacements import (
 )
 from user_service.contrib.meetings import store as event_store
 from user_service.contrib.meetings.exceptions import NotFree
-from user_service.contrib.meetings.models import (
-    EventAggregate,
-)
+from user_service.contrib.meetings.models import EventAggregate
 from user_service.contrib.meetings.models.change_rules import IfBusy
 from user_service.contrib.meetings.permissions import Precondition, no_precondition
 from user_service.contrib.meetings.services.changes import change_meeting

@@ -10,10 +10,7 @@ from common.domain.intervals import FOREVER
 from common.domain.timezones import to_epoch_minutes
 from user_service.contrib.meetings import store as event_store
 from user_service.contrib.meetings.identifiers import generate_key
-from user_service.contrib.meetings.models import (
-    RETENTION,
-    EventAggregate,
-)
+from user_service.contrib.meetings.models import RETENTION, EventAggregate
 from user_service.contrib.meetings.services.reserved_time import get_reserved_events
 from user_service.exceptions import UnknownUser
 from user_service.store import users

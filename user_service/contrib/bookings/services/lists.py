@@ -11,14 +11,8 @@ from common.domain.intervals import FOREVER
 from common.domain.window import Window, explain_same_date, to_minute
 from common.domain.yielding import yield_often
 from user_service.access.models import Caller
-from user_service.contrib.bookings.models import (
-    BookingCandidates,
-    BookingFilter,
-    ListedBooking,
-)
-from user_service.contrib.bookings.permissions import (
-    may_access_booking,
-)
+from user_service.contrib.bookings.models import BookingCandidates, BookingFilter, ListedBooking
+from user_service.contrib.bookings.permissions import may_access_booking
 from user_service.contrib.bookings.services.attendees import get_attendees
 from user_service.contrib.meetings import store as event_store
 from user_service.contrib.meetings.identifiers import BOOKING_ID_PREFIX

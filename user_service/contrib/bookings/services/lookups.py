@@ -11,16 +11,10 @@ from common.exceptions import UnknownEvent
 from user_service.access.models import Caller
 from user_service.access.services.scopes import require_any_scope
 from user_service.contrib.bookings.exceptions import UnknownBooking
-from user_service.contrib.bookings.permissions import (
-    READ_SCOPES,
-    check_booking,
-)
+from user_service.contrib.bookings.permissions import READ_SCOPES, check_booking
 from user_service.contrib.meetings import store as event_store
 from user_service.contrib.meetings.identifiers import derive_booking_event_id
-from user_service.contrib.meetings.models import (
-    EventAggregate,
-    Slot,
-)
+from user_service.contrib.meetings.models import EventAggregate, Slot
 from user_service.contrib.meetings.models.change_rules import iter_declined_time
 from user_service.contrib.meetings.services.availability import exclude_reservations
 from user_service.models import Availability

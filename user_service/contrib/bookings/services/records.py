@@ -12,9 +12,7 @@ from common.domain.shared_timezones import timezones_agree
 from common.scheduling.exceptions import TIMEZONE_REQUIRED_MESSAGE
 from common.web.i18n import BRITISH
 from user_service.contrib.bookings.ical import build_booking_uid
-from user_service.contrib.bookings.models import (
-    BookingInput,
-)
+from user_service.contrib.bookings.models import BookingInput
 from user_service.contrib.bookings.services.attendees import Attendees
 from user_service.contrib.meetings import key_digests
 from user_service.contrib.meetings.identifiers import derive_booking_event_id
@@ -48,13 +46,7 @@ def build_unsaved_booking(event_id: str, now: datetime) -> EventAggregate:
 
 
 def build_booking(
-    stored: EventAggregate,
-    booking_id: str,
-    booking: BookingInput,
-    attendees: Attendees,
-    now: datetime,
-    *,
-    user_id: str,
+    stored: EventAggregate, booking_id: str, booking: BookingInput, attendees: Attendees, now: datetime, *, user_id: str
 ) -> EventAggregate:
     """Return the stored booking as this user replaces it. Raise ValidationError if it cannot have that time."""
     created = not stored.participants

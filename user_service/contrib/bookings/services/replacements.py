@@ -6,26 +6,17 @@ from datetime import date, datetime
 from common.domain.intervals import intersect, widen
 from user_service.access.models import Caller
 from user_service.contrib.bookings.exceptions import UnknownBooking
-from user_service.contrib.bookings.models import (
-    BookingInput,
-)
-from user_service.contrib.bookings.permissions import (
-    check_can_change_booking,
-)
+from user_service.contrib.bookings.models import BookingInput
+from user_service.contrib.bookings.permissions import check_can_change_booking
 from user_service.contrib.bookings.services.lookups import get_booking
 from user_service.contrib.bookings.services.records import build_participants, get_replaces, keep_lost_attendee
 from user_service.contrib.meetings import store as event_store
 from user_service.contrib.meetings.exceptions import TooManyEventChanges
-from user_service.contrib.meetings.models import (
-    Event,
-    EventAggregate,
-)
+from user_service.contrib.meetings.models import Event, EventAggregate
 from user_service.contrib.meetings.models.change_rules import IfBusy
 from user_service.contrib.meetings.services.changes import change_meeting
 from user_service.contrib.meetings.services.reserved_time import sync_reservations
-from user_service.contrib.meetings.services.validation import (
-    build_field_error,
-)
+from user_service.contrib.meetings.services.validation import build_field_error
 
 
 def get_ignored_booking(caller: Caller, booking_id: str, booking: BookingInput) -> EventAggregate | None:
