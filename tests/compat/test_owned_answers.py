@@ -45,7 +45,7 @@ def test_stored_hours_open_with_the_login_of_their_owner(name, tmp_path):
                 assert f"{answer['name']} (you)" in read_text(page)
 
 
-def test_login_keeps_a_answer_that_the_previous_release_has_saved_with_its_key(tmp_path):
+def test_login_keeps_an_answer_that_the_previous_release_has_saved_with_its_key(tmp_path):
     source = unpack_release(PREVIOUS_RELEASE, tmp_path / "source")
     with (
         Redis(tmp_path) as redis,

@@ -286,7 +286,7 @@ def test_back_button_shows_no_key_from_the_browsable_api_after_a_logout(
     assert key not in log_out_and_go_back(page, system)
 
 
-def test_next_login_is_asked_before_their_week_replaces_a_answer(
+def test_next_login_is_asked_before_their_week_replaces_an_answer(
     system: System, token: str, issue: IssueToken, open_page: OpenPage
 ) -> None:
     lunch = {"title": "Lunch", "timezone": "UTC", "dates": ["2030-01-07"], "start": "09:00", "end": "17:00"}

@@ -172,7 +172,7 @@ def test_form_sends_only_filled_parameters(system: System, ann: str, bob: str, o
 
 
 @pytest.mark.parametrize("width", [390, 1280])
-def test_form_is_collapsed_above_a_answer(system: System, ann: str, open_page: OpenPage, width: int) -> None:
+def test_form_is_collapsed_above_an_answer(system: System, ann: str, open_page: OpenPage, width: int) -> None:
     page_url = f"{system.suggestions}/suggestions"
     page = open_page(f"{page_url}?attendees={ann.removeprefix('/users/')}", viewport={"width": width, "height": 844})
     timezone_field = page.get_by_label("Timezone").first

@@ -214,7 +214,7 @@ def test_save_bar_covers_nothing_before_the_grid_is_visible(open_page: OpenPage,
     expect(bar).to_be_in_viewport()
 
 
-def test_editing_a_answer_leaves_unseen_days_unchanged(open_page: OpenPage, system: System) -> None:
+def test_editing_an_answer_leaves_unseen_days_unchanged(open_page: OpenPage, system: System) -> None:
     days = [DAY + timedelta(days=number) for number in range(21)]
     event = Event(system, dates=[str(day) for day in days])
     key = event.answer("Ben", "10:00", "12:00", days[-1])

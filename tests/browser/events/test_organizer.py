@@ -213,7 +213,7 @@ def test_section_in_use_delays_only_its_own_update_for_a_minute(open_page: OpenP
 
 
 @pytest.mark.parametrize("is_weekly", [False, True])
-def test_scheduling_needs_confirmation_if_a_answer_was_not_shown(
+def test_scheduling_needs_confirmation_if_an_answer_was_not_shown(
     open_page: OpenPage, system: System, is_weekly: bool
 ) -> None:
     event = Event(system, **({"dates": None, "weekdays": ["monday"]} if is_weekly else {}))

@@ -51,7 +51,7 @@ def test_event_is_scheduled_if_the_participants_are_free(
         (["cleo"], "cleo is not free at this time."),
     ],
 )
-def test_error_tells_a_name_without_a_answer_from_one_that_is_busy_or_has_declined(
+def test_error_tells_a_name_without_an_answer_from_one_that_is_busy_or_has_declined(
     api_request, create_event, answer, names, detail
 ):
     event = create_event(**MONDAY)

@@ -253,7 +253,9 @@ def test_page_that_needs_a_key_does_not_tell_a_user_to_log_in(api_request: Any, 
     assert "You are not logged in" not in page.text
 
 
-def test_page_of_a_scheduled_poll_offers_a_answer_only_to_its_organizer(api_request: Any, lunch: str, ann: str) -> None:
+def test_page_of_a_scheduled_poll_offers_an_answer_only_to_its_organizer(
+    api_request: Any, lunch: str, ann: str
+) -> None:
     slot = {"start": "2030-01-07T12:00:00+01:00", "end": "2030-01-07T13:00:00+01:00"}
     assert api_request("PUT", f"{lunch}/slot", ann, slot).status_code == 200
 

@@ -258,7 +258,7 @@ def test_organizer_without_a_login_cannot_add_a_namesake(organizer: Client) -> N
     assert read_form(organizer.get(f"{url}Dora"))["free"] == [f"{DAY}.09"]
 
 
-def test_organizer_can_edit_a_answer_renew_a_link_and_remove_a_guest(organizer: Client, guest: Client) -> None:
+def test_organizer_can_edit_an_answer_renew_a_link_and_remove_a_guest(organizer: Client, guest: Client) -> None:
     path = create(organizer)
     save(guest, path, "Ben", f"{DAY}.09")
 

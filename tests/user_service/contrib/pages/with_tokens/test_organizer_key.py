@@ -181,7 +181,7 @@ def test_namesake_that_is_added_on_another_device_overwrites_nobody(ann: str, lu
     assert phone.post(url, read_form(phone.get(url)) | {"name": "Dora"}, headers=ORIGIN).status_code == 403
 
 
-def test_cookie_does_not_lead_to_a_answer_that_the_organizer_has_entered(
+def test_cookie_does_not_lead_to_an_answer_that_the_organizer_has_entered(
     ann: str, lunch: tuple[str, str], api_request: APIRequest
 ) -> None:
     """Release 1.10 stored an unused key in the cookie, and derived the participant's key from it."""

@@ -65,7 +65,7 @@ def test_login_declines_and_returns(poll, phone):
     assert poll.stored.absent_participants == {}
 
 
-def test_token_keeps_a_answer_that_a_program_has_added(api_request, poll, root, bob, can_save):
+def test_token_keeps_an_answer_that_a_program_has_added(api_request, poll, root, bob, can_save):
     poll.call("PUT", "/people/Bob", {"email": BOB}, key=root)
 
     assert [can_save(bob, "Bob") for _ in range(2)] == [True, True]
@@ -87,7 +87,7 @@ def test_only_that_user_with_the_scope_self_has_access(phone, dora, bob, create_
     assert [can_save(token) for token in tokens] == [True, False, False, False]
 
 
-def test_organizer_keeps_a_answer_that_a_program_has_added(poll, ann, root):
+def test_organizer_keeps_an_answer_that_a_program_has_added(poll, ann, root):
     poll.call("PUT", "/people/Ann", {"email": ANN}, key=root)
 
     assert read_form(save(open_browser(token=ann), poll.path, free=NINE)).get("free") == [NINE]

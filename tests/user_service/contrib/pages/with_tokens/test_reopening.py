@@ -60,7 +60,7 @@ def test_confirmation_has_every_declined_name_as_text(api_request, ann, form, la
 
 
 @pytest.mark.parametrize(("fields", "now"), [({}, AFTER_DEADLINE), *CLOSED])
-def test_reopening_and_a_dead_link_promise_a_answer_only_if_one_is_possible(
+def test_reopening_and_a_dead_link_promise_an_answer_only_if_one_is_possible(
     api_request, ann, time_machine, fields, now
 ):
     poll, is_open = Poll(api_request, ann, **fields), (fields, now) not in CLOSED

@@ -77,7 +77,7 @@ def test_organizer_can_submit_one_form_again(ann: str, path: str) -> None:
 
 
 @pytest.mark.parametrize("email", [BOB, ANN], ids=["user", "organizer"])
-def test_week_of_the_next_login_becomes_a_answer_of_its_own(ann: str, bob: str, path: str, email: str) -> None:
+def test_week_of_the_next_login_becomes_an_answer_of_its_own(ann: str, bob: str, path: str, email: str) -> None:
     browser = log_in_after_guest(path, "Dora", {ANN: ann, BOB: bob}[email])
     before = get_answers(path)
 
@@ -91,7 +91,7 @@ def test_week_of_the_next_login_becomes_a_answer_of_its_own(ann: str, bob: str, 
     assert [participant.email for participant in after.values()] == [email]
 
 
-def test_week_replaces_a_answer_under_another_name_once_confirmed(bob: str, path: str) -> None:
+def test_week_replaces_an_answer_under_another_name_once_confirmed(bob: str, path: str) -> None:
     browser = log_in_after_guest(path, "Bobby", bob)
 
     answer_prompt(browser, path, answer(browser, path, week=BOB), "Yes, replace my answer")

@@ -318,7 +318,7 @@ def test_link_in_an_email_cannot_decline_for_the_organizer(series: str) -> None:
         participants.remove_participant(series, "Ann", Credentials(notification_email=ANN))
 
 
-def test_link_in_an_email_cannot_delete_a_answer_while_no_time_is_scheduled(poll: str) -> None:
+def test_link_in_an_email_cannot_delete_an_answer_while_no_time_is_scheduled(poll: str) -> None:
     store.update(poll, lambda old: old.map_participants(lambda other: replace(other, notification_email=BOB)))
 
     with pytest.raises(Conflict):
