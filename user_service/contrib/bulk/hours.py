@@ -49,8 +49,7 @@ def add_hours(earlier: Hours, later: Hours) -> Hours:
 @lru_cache(maxsize=4096)
 def subtract_break(hours: Hours, text: str, days: str = EVERY_DAY, *, is_24_hour: bool = False) -> Hours:
     """Remove a range such as 12-13 from each shift on `days`. Raise ValueError with a message for the user."""
-    day_names = parse_days(days)
-    shifts = [shift for shift in hours if not shift.is_off and week.DAYS[shift.day] in day_names]
+    shifts = [shift for shift in hours if not shift.is_off and week.DAYS[shift.day] in parse_days(days)]
     if not shifts:
         return hours
     if any(shift.next_day_end for shift in shifts):
@@ -63,11 +62,12 @@ def subtract_break(hours: Hours, text: str, days: str = EVERY_DAY, *, is_24_hour
         raise ValueError(f"The break {text[:64]!r} must be one range in the daytime. Give each break its own column.")
     if pause.is_off:
         return hours
-    later = pause._replace(start=pause.start + _HALF_DAY, end=min(pause.end + _HALF_DAY, week.QUARTERS_PER_DAY))
+    later = pause._replace(start=pause.start + _HALF_DAY, end=pause.end + _HALF_DAY)
     days_with_break = {shift.day for shift in shifts if pause.overlaps(shift)}
     missed = [shift for shift in shifts if shift.day not in days_with_break and later.overlaps(shift)]
-    if missed and not (is_24_hour or has_am_or_pm(text)):
-        raise ValueError(f"The break {text[:64]!r} misses the shift {missed[0]}. Write {later.times}, or add am.")
+    is_clear = is_24_hour or has_am_or_pm(text) or pause.end > _HALF_DAY or (days_with_break and text.startswith("0"))
+    if missed and not is_clear:
+        raise ValueError(f"The break {text[:64]!r} misses the shift {missed[0]}. Add am or pm to both times.")
     before = (shift._replace(end=min(shift.end, pause.start)) for shift in shifts)
     after = (shift._replace(start=max(shift.start, pause.end)) for shift in shifts)
     untouched = (shift for shift in hours if shift not in shifts)

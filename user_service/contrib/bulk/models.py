@@ -22,10 +22,6 @@ class Shift(NamedTuple):
     is_off: bool = False
     next_day_end: int = 0  # of a night, which does not contradict a day off after it
 
-    @property
-    def times(self) -> str:
-        return "off" if self.is_off else f"{week.format_time(self.start)}-{week.format_time(self.end)}"
-
     def overlaps(self, other: Shift) -> bool:
         """Compare only the times, and not the days."""
         return self.start < other.end and other.start < self.end
@@ -34,7 +30,8 @@ class Shift(NamedTuple):
         return self != other and self.day == other.day and self.overlaps(other)
 
     def __str__(self) -> str:
-        return f"{week.DAYS[self.day][:3].title()} {self.times}"
+        times = "off" if self.is_off else f"{week.format_time(self.start)}-{week.format_time(self.end)}"
+        return f"{week.DAYS[self.day][:3].title()} {times}"
 
 
 # Unlike a bitmask, this tells a day off from a day that other rows may fill, and a repeated shift from an overlap.

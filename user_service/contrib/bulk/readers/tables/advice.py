@@ -23,9 +23,8 @@ ABSENCES = (
     "common/manual/guide/recipes.md. To create or update its people as users instead, pass --email-column."
 )
 LOST_DAY = (
-    "The hours in column {number}, {header!r}, would be lost. Give it a header such as Tuesday or Mon end. "
-    "To leave it out, pass --availability-column for each other column of hours, or --availability-column none. "
-    f"{ALWAYS_WORKS}"
+    "The hours in column {number}, {header!r}, would be lost. Give it a header such as Tuesday or Mon end. To leave "
+    f"it out, pass --availability-column for each other column of hours, or --availability-column none. {ALWAYS_WORKS}"
 )
 _MEANINGS = {"HOURS": "'8-12, 14-18' or off", "WEEK": "'Mon-Fri 8-12; Sat 9-11'", "TIME": "8:15", "ZONE": "Asia/Tokyo"}
 _TICKS = "    This makes each day with {} free at its row's times in {}. Do not choose it if that marks days off."
@@ -105,14 +104,14 @@ def format_replacements(
     return [f"Say what these cells mean ({examples}):", *lines] if lines else []
 
 
-def format_breaks(columns: list[Column], breaks: list[Column]) -> list[str]:
+def format_breaks(columns: list[Column], named: list[Column], guessed: list[Column]) -> list[str]:
     """Return the options for the columns that seem to have breaks, and for their cells that cannot be read."""
-    ranges = [column for column in breaks if any(map(has_range, column.values))]
-    cells = dict.fromkeys(cell for column in ranges for cell in column.values)
-    unclear = [cell for cell in cells if has_range(cell) and not is_range(cell)]
-    lines = [f"If these times are breaks, add:\n{_format_option(columns, 'break', ranges, ranges)}"] if ranges else []
+    ranges = [column for column in named if any(map(has_range, column.values))]
+    unclear = sorted({c for column in ranges + guessed for c in column.values if has_range(c) and not is_range(c)})
+    offers = filter(None, [ranges, *([column] for column in guessed)])
+    lines = [f"If these times are breaks, add:\n{_format_option(columns, 'break', each, each)}" for each in offers]
     lines += [f"  --replace {shlex.quote(cell)} HOURS" for cell in unclear[:_MAX_CANDIDATES] if cell.isprintable()]
-    if single_times := [column for column in breaks if column not in ranges]:
+    if single_times := [column for column in named if column not in ranges]:
         lines.append(f"These breaks are not subtracted: {_format_headers(single_times)}. {ALWAYS_WORKS}")
     return lines
 

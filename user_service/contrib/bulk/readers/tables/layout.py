@@ -106,7 +106,7 @@ def _build_layout(columns: list[Column], person: Person, title: str, choices: Co
     has_zones = choices.default_timezone or (timezone and all(timezone.cells))
     ask_timezone = [advice.TIMEZONE] if offered_week and not has_zones else []
     remedies = advice.format_replacements(offered_week, offered_zone, own, choices)
-    remedies += advice.format_breaks(columns, finder.find_breaks(offered_week) if offered_week else []) + ask_timezone
+    remedies += advice.format_breaks(columns, *finder.find_breaks(offered_week)) + ask_timezone if offered_week else []
     if not week:
         # A column that is empty in the sample may have hours further down.
         if not options and (empty := [each for each in others if week_columns.is_free_time(each) and not each.values]):

@@ -21,8 +21,9 @@ _SHIFT = re.compile("days?|workingdays|(?:start|end|from|to|in|out)(?:time)?|tim
 _START = re.compile(r"\b(?:starts?|begin|from|in|first day|von|beginn|debut|desde|inicio)\b(?: times?)?(?: \d$)?")
 _END = re.compile(r"\b(?:ends?|finish|to|until|out|last day|bis|ende|fin|hasta)\b(?: times?)?(?: \d$)?")
 _DAYS_OFF = re.compile(r"\b(?:off|not?|non|rest|unavailable|closed|except)\b")
-_SHIFT_WORDS = r"\b(?:shift(?! break)|before|after|pre|post|with|without|no|minus|less|incl\w*|excl\w*|vor|nach|ohne)\b"
-_BREAK = re.compile(rf"(?!.*{_SHIFT_WORDS}).*\b(?:lunch|meal|break|(?:mittags)?pause|descanso)(?:s|time)?\b")
+_BREAK_WORD = r"\b(?:lunch|meal|break|(?:mittags)?pause|descanso)(?:s|time)?\b"
+_NO_BREAK = r"availability|shift(?! break)|before|after|pre|post|with(?:out)?|minus|less|(?:in|ex)cl\w*|vor|nach|ohne"
+_BREAK = re.compile(rf"(?!.*\b(?:{_NO_BREAK}|no {_BREAK_WORD})\b).*{_BREAK_WORD}")
 _ABSENCE = re.compile(
     r"absen[ct]|(?<!last )\bleave\b(?! time)|vacation|holiday|time off|\bpto\b|\bsick|out of office|"
     r"abwesen|urlaub|\bcong[eé]s?\b|ausencia|vacaciones",
@@ -53,7 +54,8 @@ class WeekFinder:
         is_beside_dinner = bool(layouts) and all(any("dinner" in c.words for c in each.columns) for each in layouts)
         for layout in self.all_layouts:
             labels = {self._labels[column] for column in layout.columns if column in self._breaks}
-            if (is_beside_dinner and labels == {"lunch"}) or (len(labels) == 1 and layout.is_divided_by(self._breaks)):
+            is_shift = is_beside_dinner and all("lunch" in label and "break" not in label for label in labels)
+            if len(labels) == 1 and (is_shift or layout.is_divided_by(self._breaks)):
                 layouts.append(layout)
         self.layouts = sorted(layouts, key=lambda layout: (layout not in self.listed, -len(layout.columns)))
 
@@ -85,11 +87,13 @@ class WeekFinder:
                 return column
         return None
 
-    def find_breaks(self, layout: WeekLayout) -> list[Column]:
-        """Return the columns beside a layout that seem to have breaks: as ranges, or as single times."""
+    def find_breaks(self, layout: WeekLayout) -> tuple[list[Column], list[Column]]:
+        """Return the columns beside a layout whose header names a break, and those that only split its hours."""
         others = [column for column in self._columns if column not in layout.columns]
-        named = [each for each in self._breaks if any(values.has_range(c) or values.is_time(c) for c in each.values)]
-        return [c for c in others if c in named or (not self._days[c] and is_usual(layout.find_splits(c)))]
+        named = [
+            c for c in others if c in self._breaks and any(values.has_range(v) or values.is_time(v) for v in c.values)
+        ]
+        return named, [c for c in others if not (c in named or self._days[c]) and is_usual(layout.find_splits(c))]
 
     def get_break_days(self, column: Column, layout: WeekLayout | None) -> str:
         """Return the days in the header of a break, or else all days. Raise FileFormatError if they are in doubt."""

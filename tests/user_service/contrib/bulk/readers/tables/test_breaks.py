@@ -56,9 +56,10 @@ def test_an_ambiguous_break_is_named_in_the_same_message(client):
         ("9-17,30 min", "Write a range"),
         ("9-17,12:00-12:20", "quarter of an hour"),
         ("9-17,22:00-02:00", "in the daytime"),
-        ("9:00 AM-5:00 PM,01:00-02:00", "Write 13:00-14:00"),
-        ("4:00 PM-11:00 PM,8:00-8:30", "Write 20:00-20:30"),
-        ("18-23,10:00-10:15", "Write 22:00-22:15"),
+        ("9:00 AM-5:00 PM,01:00-02:00", "Add am or pm"),
+        ("4:00 PM-11:00 PM,8:00-8:30", "Add am or pm"),
+        ("4:00 PM-11:00 PM,08:00-08:30", "Add am or pm"),
+        ("18-23,10:00-10:15", "Add am or pm"),
         ("9-17,12-13; Mon 15-16", "must be one range"),
         ("22:00-06:00,12-13", "A night shift cannot have a break"),
     ],
@@ -104,6 +105,27 @@ def test_a_break_that_fits_one_day_and_another_only_twelve_hours_later_needs_am(
     assert get_week(client) == "mon 07:00-08:00; mon 08:30-15:00; tue 16:00-23:00"
 
 
+@pytest.mark.parametrize(
+    ("row", "week"),
+    [
+        ("08:00-16:00,14:00-22:00,09:30-09:45", "mon 08:00-09:30; mon 09:45-16:00; thu 14:00-22:00"),
+        ("8-16,14-22,9:30am-9:45am", "mon 08:00-09:30; mon 09:45-16:00; thu 14:00-22:00"),
+        ("09:00-17:00,16:00-24:00,11:30-12:30", "mon 09:00-11:30; mon 12:30-17:00; thu 16:00-24:00"),
+    ],
+)
+def test_a_clear_morning_break_may_miss_a_late_shift(client, row, week):
+    import_table(f"Mon,Thu,Break / {row}", options=["--break-column", "Break"])
+
+    assert get_week(client) == week
+
+
+def test_a_column_that_only_looks_like_a_break_has_its_own_offer():
+    message = import_table("Day,Start,End,Lunch,On call / Mon,9:00,17:00,12-13,14-16", code=1)
+
+    offers = re.findall(r"^  (--break-column .*?) +for ", message, re.MULTILINE)
+    assert offers == ["--break-column Lunch", "--break-column 'On call'"]
+
+
 def test_a_break_on_the_24_hour_clock_may_miss_the_shift(client, tmp_path):
     rows = [["Name", "Email", "Mon", "Lunch"], ["Ida Holm", IDA, "14-23", "10:00-10:15"]]
     file = tmp_path / "roster.xlsx"
@@ -131,6 +153,9 @@ def test_each_column_of_breaks_is_subtracted(client):
         ("Day,Before lunch,After lunch / Mon,9-12,13-17", MONDAY),
         ("Day,Hours without breaks / Mon,9-17", "mon 09:00-17:00"),
         ("Day,Hours minus lunch / Mon,9-17", "mon 09:00-17:00"),
+        ("Day,Hours with no lunch / Mon,9-17", "mon 09:00-17:00"),
+        ("Day,Spring break availability / Mon,9-17", "mon 09:00-17:00"),
+        ("Day,Lunch service,Dinner service / Mon,11-14,17-22", "mon 11:00-14:00; mon 17:00-22:00"),
         ("Day,Lunch shift / Mon,11-14", "mon 11:00-14:00"),
         ("Day,Lunch,Lunch end,Dinner,Dinner end / Mon,11:00,14:00,17:00,22:00", "mon 11:00-14:00; mon 17:00-22:00"),
         ("Day,Start,Break,Resume,End / Mon,9:00,12:00,13:00,17:00", MONDAY),
@@ -278,7 +303,7 @@ def test_start_and_end_of_a_break_are_named_as_not_subtracted_and_never_offered(
         assert ALWAYS_WORKS in message
 
 
-@pytest.mark.parametrize("label", ["Lunch hour", "Coffee break", "Dinner break", "Shift break"])
+@pytest.mark.parametrize("label", ["Lunch hour", "Coffee break", "Dinner break", "Shift break", "Lunch (no pay)"])
 def test_break_is_recognized_among_other_words(label):
     message = import_table(f"Days,Start,End,{label} start,{label} end / Mon,9:00,17:00,12:00,13:00", code=1)
 
