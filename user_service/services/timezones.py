@@ -33,7 +33,7 @@ def validate_default_timezone(emails: Iterable[str], remedy: str = "Pass one, su
     for batch in chain([first_batch], batches):
         for email, record in zip(batch, users.get_records(batch), strict=True):
             if record is None or counts_as_new(decode_user(email, record)):
-                problem = f"The new user {email} has hours but no time zone, and most users are not in UTC."
+                problem = f"The new user {email} has no time zone, and most users are not in UTC."
                 raise ValidationError({"timezone": [f"{problem} {remedy} --timezone {usual}. For UTC, write Etc/UTC."]})
 
 

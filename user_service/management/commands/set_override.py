@@ -1,5 +1,6 @@
 """Give a user days off or other hours on some dates, or clear them."""
 
+import shlex
 from typing import Any
 
 from django.core.management.base import CommandParser
@@ -58,7 +59,7 @@ class Command(ServiceCommand):
             edit = build_range_removal(first, last, days)
         else:
             email = users.get(options["email"]).email
-            validate_default_timezone([email], remedy=f"Set one first, as with update_user {email}")
+            validate_default_timezone([email], remedy=f"Set one first, as with update_user {shlex.quote(email)}")
             edit = build_range_replacement(first, last, fields["free"], days)
         user = update_overrides(options["email"], edit)
         self.log_change("updated", identify_user(user.id))
