@@ -61,7 +61,7 @@ class SuggestionTable:
         row["Actions"] = [link for link in (self._build_booking_link(item, meetings, slot), calendar_link) if link]
         return row
 
-    def _build_booking_link(self, item: Mapping[str, Any], meetings: list[Segment], slot: Row) -> Link | None:
+    def _build_booking_link(self, item: Mapping[str, Any], meetings: list[Segment], slot: Row) -> Cell:
         """Return the link to a form that can be saved: all its attendees are free on all its dates.
 
         A series skips the dates that a required attendee misses. The participants of a poll have no emails to book.
@@ -71,7 +71,7 @@ class SuggestionTable:
             return None
         required = self._required & reduce(or_, (meeting.present for meeting in meetings))
         if required & ~meetings[0].present:
-            return None  # a series cannot skip its first date
+            return "Someone is not free on the first date, which a booking cannot skip."
         kept = [meeting.present for meeting in meetings if not required & ~meeting.present]
         params = {"attendees": " ".join(index.to_emails(reduce(and_, kept))), **slot}
         if query.booking_id:

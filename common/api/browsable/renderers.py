@@ -127,6 +127,8 @@ class BrowsableAPIRenderer(renderers.BrowsableAPIRenderer):
             context |= self._get_query_context(view, data, request)
         if not self.awaits_input:
             context |= self._get_outcome_context(body, view, request, response)
+        elif context["is_draft"]:
+            context["notes"] = view.get_notes()
         return context
 
     def _get_query_context(self, view: ServiceView, data: Any, request: Request) -> dict[str, Any]:

@@ -13,6 +13,7 @@ from django.http import QueryDict
 
 from common.api.browsable.forms import build_editable_body, parse_form
 from common.api.drafts import DRAFT_PARAM, Draft
+from common.api.emails import normalize_email
 from common.api.fields import ChoiceField, RFC3339Field, TimeZoneField
 from common.api.validators import validate_path_param
 from common.domain.timezones import DEFAULT_TIMEZONE, get_timezone
@@ -72,6 +73,17 @@ def build_draft(caller: Caller, booking_id: str, query: QueryDict) -> dict[str, 
     if "booking" in sent:
         return _build_replacement(_get_booking_to_change(caller, sent["booking"]), sent)
     return _localize({name: sent[name] for name in _SUGGESTION_FIELDS if name in sent})
+
+
+def format_attendee_changes(caller: Caller, booking_id: str, draft: Mapping[str, Any]) -> list[str]:
+    """Name whom a draft removes or adds. A suggestion has only those who are free, and its link can be outdated."""
+    try:
+        stored = get_booking(caller, booking_id).participants.keys()
+    except UnknownBooking:
+        return []
+    sent = set(map(normalize_email, draft.get("attendees", ())))
+    changes = {"removes": stored - sent, "adds": sent - stored}
+    return [f"This also {verb} {', '.join(sorted(emails))}." for verb, emails in changes.items() if emails]
 
 
 def _get_booking_to_change(caller: Caller, booking_id: str) -> EventAggregate:

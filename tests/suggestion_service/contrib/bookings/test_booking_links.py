@@ -65,6 +65,7 @@ def test_query_for_a_booking_offers_to_move_it_instead(get_links, store_user, us
     assert list(links) == ["Move here", "ics"]
     form = open_form(links["Move here"])
     assert (form["title"], form["start"], form["timezone"]) == ("Talk", "2030-01-07T09:00", "UTC")
+    assert read_messages(requests.get(links["Move here"], headers=HTML, timeout=30), "status") == ""
     assert list(get_links(attendees=ann, booking="a?1", repeat="weekly")) == ["ics"]
 
 
@@ -88,11 +89,14 @@ def test_optional_attendee_costs_a_series_no_date(get_links, store_user, users):
     assert (booking["attendees"], booking.get("skipped", [])) == ([ann], [])
 
 
-def test_series_whose_first_date_a_required_attendee_misses_cannot_be_booked(get_links, store_user, users):
+def test_series_whose_first_date_a_required_attendee_misses_cannot_be_booked(client, get_links, store_user, users):
     ann, bob = (store_user(name, "monday 09-10") for name in ("ann", "bob"))
     requests.put(f"{users.url}/users/{ann}/overrides/2030-01-07", json={"intervals": []}, timeout=30)
 
-    assert list(get_links(attendees=[ann, bob], min_attendees=1, repeat="weekly")) == ["ics"]
+    query = {"attendees": [ann, bob], "min_attendees": 1, "repeat": "weekly"}
+
+    assert list(get_links(**query)) == ["ics"]
+    assert "not free on the first date" in client.get("/suggestions", WINDOW | query, headers=HTML).text
 
 
 def test_booking_is_moved_with_the_attendees_of_the_row(get_links, store_user, users):
@@ -101,6 +105,9 @@ def test_booking_is_moved_with_the_attendees_of_the_row(get_links, store_user, u
     requests.put(f"{users.url}/bookings/sick", json=booking, timeout=30).raise_for_status()
     requests.put(f"{users.url}/users/{ann}/overrides/2030-01-07", json={"intervals": []}, timeout=30)
 
-    moved = submit_form(get_links(attendees=[bob, cy], booking="sick")["Move here"])
+    url = get_links(attendees=[bob, cy], booking="sick")["Move here"]
+    notes = read_messages(requests.get(url, headers=HTML, timeout=30), "status")
+    moved = submit_form(url)
 
+    assert notes == f"This also removes {ann}. This also adds {cy}."
     assert (moved["attendees"], moved["start"]) == ([bob, cy], "2030-01-07T09:00:00Z")
