@@ -65,7 +65,7 @@ def subtract_break(hours: Hours, text: str, days: str = EVERY_DAY, *, is_24_hour
     later = pause._replace(start=pause.start + _HALF_DAY, end=pause.end + _HALF_DAY)
     days_with_break = {shift.day for shift in shifts if pause.overlaps(shift)}
     missed = [shift for shift in shifts if shift.day not in days_with_break and later.overlaps(shift)]
-    is_clear = is_24_hour or has_am_or_pm(text) or pause.end > _HALF_DAY or (days_with_break and text.startswith("0"))
+    is_clear = is_24_hour or has_am_or_pm(text) or (days_with_break and (pause.end > _HALF_DAY or text.startswith("0")))
     if missed and not is_clear:
         raise ValueError(f"The break {text[:64]!r} misses the shift {missed[0]}. Add am or pm to both times.")
     before = (shift._replace(end=min(shift.end, pause.start)) for shift in shifts)

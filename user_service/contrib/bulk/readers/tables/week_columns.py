@@ -23,7 +23,7 @@ _END = re.compile(r"\b(?:ends?|finish|to|until|out|last day|bis|ende|fin|hasta)\
 _DAYS_OFF = re.compile(r"\b(?:off|not?|non|rest|unavailable|closed|except)\b")
 _BREAK_WORD = r"\b(?:lunch|meal|break|(?:mittags)?pause|descanso)(?:s|time)?\b"
 _NO_BREAK = r"availability|shift(?! break)|before|after|pre|post|with(?:out)?|minus|less|(?:in|ex)cl\w*|vor|nach|ohne"
-_BREAK = re.compile(rf"(?!.*\b(?:{_NO_BREAK}|no {_BREAK_WORD})\b).*{_BREAK_WORD}")
+_BREAK = re.compile(rf"(?!.*\b(?:{_NO_BREAK}|no (?:\w+ )?{_BREAK_WORD})\b).*{_BREAK_WORD}")
 _ABSENCE = re.compile(
     r"absen[ct]|(?<!last )\bleave\b(?! time)|vacation|holiday|time off|\bpto\b|\bsick|out of office|"
     r"abwesen|urlaub|\bcong[eé]s?\b|ausencia|vacaciones",
@@ -49,14 +49,14 @@ class WeekFinder:
         self._labels = {column: _END.sub("", _START.sub("", words)).strip() for column, words in self._words.items()}
         self._breaks = {column for column in self._columns if _BREAK.match(self._labels[column])}
         layouts = self._find_layouts([column for column in self._columns if column not in self._breaks])
+        if layouts and all(any("dinner" in c.words for c in each.columns) for each in layouts):  # a lunch is a shift
+            self._breaks = {c for c in self._breaks if not re.fullmatch("lunch(?: service| hours)?", self._labels[c])}
+            layouts = self._find_layouts([column for column in self._columns if column not in self._breaks])
         self.listed = list(filter(self._is_listed, layouts))
         self.all_layouts = self._find_layouts(self._columns) if self._breaks else list(layouts)  # also of breaks
-        is_beside_dinner = bool(layouts) and all(any("dinner" in c.words for c in each.columns) for each in layouts)
-        for layout in self.all_layouts:
-            labels = {self._labels[column] for column in layout.columns if column in self._breaks}
-            is_shift = is_beside_dinner and all("lunch" in label and "break" not in label for label in labels)
-            if len(labels) == 1 and (is_shift or layout.is_divided_by(self._breaks)):
-                layouts.append(layout)
+        labels = [{self._labels[c] for c in layout.columns if c in self._breaks} for layout in self.all_layouts]
+        with_one_break = (layout for layout, own in zip(self.all_layouts, labels, strict=True) if len(own) == 1)
+        layouts += [layout for layout in with_one_break if layout.is_divided_by(self._breaks)]
         self.layouts = sorted(layouts, key=lambda layout: (layout not in self.listed, -len(layout.columns)))
 
     def choose(self, chosen: list[Column]) -> WeekLayout | None:

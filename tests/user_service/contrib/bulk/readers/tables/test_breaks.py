@@ -59,6 +59,7 @@ def test_an_ambiguous_break_is_named_in_the_same_message(client):
         ("9:00 AM-5:00 PM,01:00-02:00", "Add am or pm"),
         ("4:00 PM-11:00 PM,8:00-8:30", "Add am or pm"),
         ("4:00 PM-11:00 PM,08:00-08:30", "Add am or pm"),
+        ("18-24,11:30-12:15", "Add am or pm"),
         ("18-23,10:00-10:15", "Add am or pm"),
         ("9-17,12-13; Mon 15-16", "must be one range"),
         ("22:00-06:00,12-13", "A night shift cannot have a break"),
@@ -119,6 +120,14 @@ def test_a_clear_morning_break_may_miss_a_late_shift(client, row, week):
     assert get_week(client) == week
 
 
+def test_a_lunch_shift_stays_free_beside_a_real_break(client):
+    table = "Day,Lunch service,Dinner service,Break / Mon,11-14,17-22,19:00-19:30"
+
+    import_table(table, options=get_offered_options(import_table(table)))
+
+    assert get_week(client) == "mon 11:00-14:00; mon 17:00-19:00; mon 19:30-22:00"
+
+
 def test_a_column_that_only_looks_like_a_break_has_its_own_offer():
     message = import_table("Day,Start,End,Lunch,On call / Mon,9:00,17:00,12-13,14-16", code=1)
 
@@ -153,7 +162,7 @@ def test_each_column_of_breaks_is_subtracted(client):
         ("Day,Before lunch,After lunch / Mon,9-12,13-17", MONDAY),
         ("Day,Hours without breaks / Mon,9-17", "mon 09:00-17:00"),
         ("Day,Hours minus lunch / Mon,9-17", "mon 09:00-17:00"),
-        ("Day,Hours with no lunch / Mon,9-17", "mon 09:00-17:00"),
+        ("Day,Hours (no unpaid break) / Mon,9-17", "mon 09:00-17:00"),
         ("Day,Spring break availability / Mon,9-17", "mon 09:00-17:00"),
         ("Day,Lunch service,Dinner service / Mon,11-14,17-22", "mon 11:00-14:00; mon 17:00-22:00"),
         ("Day,Lunch shift / Mon,11-14", "mon 11:00-14:00"),
