@@ -52,7 +52,7 @@ def validate_memory(users_by_email: DeletedUsers) -> None:
     references = [(user.email, user.id) for user in users_by_email.values() if user]
     capacity = locks.compute_retirement_capacity(references)
     if len(references) > max(capacity, 1):
-        raise TooManyDeletions(max(capacity, 1))
+        raise TooManyDeletions(max(capacity * 9 // 10, 1))  # the next attempt may find a little less free memory
 
 
 def _track_silently[Item](pages: Iterable[Sequence[Item]], label: str, total: int | None = None) -> Iterator[Item]:
