@@ -51,7 +51,7 @@ def test_list_that_does_not_fit_changes_nothing_and_the_named_number_fits(client
     assert (users.count(), count_entries()) == (600, 0)
     fitting = int(re.search(r"at most (\d+) ", refused.err)[1])
     assert fitting > 150
-    leave_memory(1_450_000)  # the free memory varies, as with each connection
+    get_redis_connection().set("other", "x" * 20_000)  # the free memory varies between two runs
     assert call("delete_user", *emails[:fitting], "--yes").code == 0
     assert client.post("/users", {"email": "new@example.org", "name": "New"}, format="json").status_code == 201
 
