@@ -23,7 +23,7 @@ def quorum_lists(draw: st.DrawFn) -> list[tuple[frozenset[str], int]]:
     quorums = [(GROUP, draw(st.integers(1, len(GROUP))))]
     if required := draw(st.frozensets(st.sampled_from(sorted(GROUP)), max_size=2)):
         quorums.insert(0, (required, len(required)))
-    if draw(st.booleans()):
+    elif draw(st.booleans()):  # only a poll has required participants, and its query cannot have pools
         quorums.append((POOL, draw(st.integers(1, len(POOL)))))
     return quorums
 
