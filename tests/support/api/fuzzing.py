@@ -159,7 +159,7 @@ def _fix_booking(body: dict[str, Any]) -> None:
     body |= {"start": "2030-01-08T12:00:00Z", "end": "2030-01-08T13:00:00Z", "if_free": False}
     if {"repeat", "until", "skipped"} & body.keys():
         body |= {"repeat": "weekly", "until": "2030-01-22", "skipped": ["2030-01-15"]}
-    for name in ("booking", "invite"):
+    for name in ("booking", "replaces", "invite"):
         body.pop(name, None)
 
 
