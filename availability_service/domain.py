@@ -256,7 +256,7 @@ def find_blockers(meetings: Sequence[Segment], quorums: Sequence[Quorum]) -> Emp
     """Return the fewest attendees without whom one of the meetings would meet every quorum.
 
     Removing an attendee lowers each quorum that they belong to. Earlier quorums take precedence, and a tie goes to
-    the earliest meeting.
+    the earliest meeting. With both required participants and a pool, which no query has, fewer might be enough.
     """
 
     def count_shortfalls(meeting: Segment) -> list[int]:
