@@ -468,7 +468,7 @@ def test_optional_attendee_who_is_busy_gets_no_invitation(organizer, guest, atte
     assert sorted(message["To"] for message, _ in receive_emails()) == [ANN, BEN]
 
 
-def test_attendee_without_a_week_is_invited_in_the_time_zone_of_the_meeting(
+def test_attendee_with_only_an_override_is_invited_in_the_time_zone_of_its_hours(
     organizer: Client, attendees: Any, create_user: Any, api_request: Any, receive_emails: Any
 ) -> None:
     create_user("dora@example.org")
@@ -476,7 +476,9 @@ def test_attendee_without_a_week_is_invited_in_the_time_zone_of_the_meeting(
 
     book(organizer, [ANN, "dora@example.org"])
 
-    assert ["10:00 to 11:00 (Europe/Berlin)" in text for _, text in receive_emails()] == [True, True]
+    texts = {message["To"]: text for message, text in receive_emails()}
+    assert "10:00 to 11:00 (Europe/Berlin)" in texts[ANN]
+    assert "09:00 to 10:00 (UTC)" in texts["dora@example.org"]
 
 
 def test_only_the_organizer_sees_the_emails_of_namesakes(
