@@ -1,11 +1,15 @@
 """A poll's page says that its time was canceled, or which time it had before. That was Monday at 9:00 UTC."""
 
+import json
 import re
 
 import pytest
+from django_redis import get_redis_connection
 
 from tests.support.meetings.reserved_time import SERIES, at
 from tests.support.pages.page_polls import BEN, Poll, open_browser, read_text
+from user_service.contrib.meetings.store.hashes import EVENT_FIELD
+from user_service.store import keys
 
 CANCELED = "The scheduled time was canceled."
 NINE = "Mon 7 Jan, 09:00 to 10:00"
@@ -105,3 +109,37 @@ def test_whole_day_keeps_its_date_in_every_time_zone(api_request, ann):
         r"Previously: (.*?)\s*</p>", open_browser().get(poll.path, {"timezone": "Pacific/Honolulu"}).text
     )
     assert notice[1] == "Mon 7 Jan"
+
+
+def test_canceled_series_names_its_repetition(poll):
+    poll.schedule(**SERIES)
+
+    poll.call("DELETE", "/slot")
+
+    assert f"{CANCELED} Previously: {NINE}, every week (UTC)" in read_page(poll)
+
+
+@pytest.mark.parametrize("schedule", [{}, SERIES | {"repeat": "fortnightly"}], ids=["single", "fortnightly"])
+@pytest.mark.parametrize("is_reopened", [False, True])
+def test_series_that_loses_its_repetition_is_a_former_time(poll, schedule, is_reopened):
+    poll.schedule(**SERIES)
+    if is_reopened:
+        poll.call("DELETE", "/slot")
+
+    poll.schedule(**schedule)
+    assert f"Previously: {NINE}, every week (UTC)" in read_page(poll)
+
+    poll.schedule(**SERIES)
+    assert "every week (UTC)" not in read_page(poll)
+
+
+def test_repetition_does_not_apply_to_a_former_time_that_another_release_has_stored(poll):
+    poll.schedule(**SERIES)
+    poll.call("DELETE", "/slot")
+    redis, key = get_redis_connection(), keys.event(poll.id)
+    stored = json.loads(redis.hget(key, EVENT_FIELD))
+
+    stored["former_slot"] = [minute + 60 for minute in stored["former_slot"]]
+    redis.hset(key, EVENT_FIELD, json.dumps(stored))
+
+    assert "Previously: Mon 7 Jan, 10:00 to 11:00 (UTC)" in read_page(poll)
