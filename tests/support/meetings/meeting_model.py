@@ -204,7 +204,8 @@ class Meeting:
 
     def add(self, name):
         declined = frozenset(pair for pair in self.declined if pair[0] != name)
-        return replace(self, invited=self.invited | {name}, left=self.left - {name}, declined=declined)
+        absent = {"left": self.left - {name}, "unasked": self.unasked - {name}}
+        return replace(self, invited=self.invited | {name}, declined=declined, **absent)
 
     def remove(self, name):
         return replace(self.add(name), invited=self.invited - {name}, unsubscribed=self.unsubscribed - {name})

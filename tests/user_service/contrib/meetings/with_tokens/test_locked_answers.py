@@ -7,6 +7,7 @@ from tests.support.meetings.reserved_time import DORA
 from tests.support.pages.page_polls import Poll, open_browser, read_text, save
 from tests.support.pages.parsing import read_form
 from user_service.access.models import Scope
+from user_service.store import users
 
 pytestmark = pytest.mark.quick
 
@@ -60,14 +61,6 @@ def test_her_marks_get_no_new_key(api_request, poll):
     assert poll.stored == before
 
 
-def test_new_link_is_offered_for_a_guest_and_a_week_only(poll):
-    guest, user = (read_text(open_browser(poll.key).get(f"{poll.path}?person={name}")) for name in ("Ben", "Dora"))
-
-    assert "New link for Ben" in guest
-    assert ("New link for Dora" in user) == poll.stored.get_participant("Dora").is_user
-    assert "Remove Dora" in user
-
-
 def test_organizers_key_does_not_change_the_hours_of_her_own_account(poll, put, ann):
     save(open_browser(token=ann), poll.path, free=["2030-01-07.09"])
 
@@ -97,9 +90,9 @@ def test_organizer_can_send_her_hours_back_with_a_new_name(poll, put, dora):
     assert poll.stored.get_participant("Dora M.").owner.email == DORA
 
 
-def test_hours_of_a_deleted_user_are_not_locked(api_request, poll, put, dora, root):
+def test_hours_of_a_deleted_user_are_not_locked(poll, put, dora):
     put(dora)
-    assert api_request("DELETE", f"/users/{DORA}", root).status_code == 204
+    users.delete(DORA)  # as earlier releases did
 
     assert put(poll.key, {"intervals": []}).status_code == 200
 
@@ -115,3 +108,12 @@ def test_organizers_page_offers_a_rename_in_place_of_her_grid(poll):
     save(browser, url, name="Dora M.")
 
     assert poll.stored.get_participant("Dora M.").answer.has_same_hours(before.answer)
+
+
+def test_new_link_is_offered_only_if_it_can_change_the_answer(poll, settings):
+    def is_offered(name):
+        return f"New link for {name}" in read_text(open_browser(poll.key).get(poll.path, {"person": name}))
+
+    assert (is_offered("Dora"), is_offered("Ben")) == (False, True)
+    settings.IS_OPEN = True
+    assert is_offered("Dora")

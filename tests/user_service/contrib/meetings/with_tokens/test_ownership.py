@@ -257,30 +257,26 @@ def test_hours_that_replace_a_week_keep_its_user_and_end_its_key(api_request, po
     assert (get_owner(poll, "Dee"), can_read(key, "Dee")) == (DORA, False)
 
 
-def test_hours_that_replace_a_week_are_those_of_a_guest_with_open_access(poll, dora, settings, can_read):
+def test_hours_that_replace_a_week_keep_its_owner_and_key_with_open_access(poll, dora, settings, can_read):
     settings.IS_OPEN = True
     browser = open_browser(LAPTOP)
 
     save(browser, poll.path, week=DORA)
     save(browser, poll.path, free=NINE)
 
-    assert (get_owner(poll), can_read(LAPTOP)) == (None, True)
+    assert (get_owner(poll), can_read(LAPTOP)) == (DORA, True)
 
 
-@pytest.mark.parametrize(
-    ("response", "warning", "owner"),
-    [({"free": NINE}, "then belongs to no account", None), ({"week": DORA}, "stays theirs", DORA)],
-    ids=["hours", "week"],
-)
-def test_new_link_hands_over_marks_with_open_access(api_request, poll, laptop, settings, *, response, warning, owner):
+@pytest.mark.parametrize("response", [{"free": NINE}, {"week": DORA}], ids=["hours", "week"])
+def test_new_link_keeps_the_owner_with_open_access(api_request, poll, laptop, settings, response):
     save(laptop, poll.path, **response)
     settings.IS_OPEN = True
     confirmation = open_browser(poll.key).post(f"{poll.path}/people", {"renew": "Dora"})
 
     key = api_request("POST", f"/events/{poll.id}/people/Dora/key", poll.key).json()["key"]
 
-    assert warning in read_text(confirmation)
-    assert get_owner(poll) == owner
+    assert "belongs to no account" not in read_text(confirmation)
+    assert get_owner(poll) == DORA
     assert "Dora (you)" in read_text(open_browser(key).get(poll.path))
 
 

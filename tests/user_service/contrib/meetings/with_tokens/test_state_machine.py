@@ -93,7 +93,7 @@ class MeetingMachine(RuleBasedStateMachine):
         self.unreserved = {name: set() for name in USERS}  # minutes of the poll that it has not taken
         self.unmarked = {"Cleo": {(UNMARKED, quarter) for quarter in range(4)}, GUEST: set()}
         self.declined_quarters = {}  # of the poll, when each person last left it
-        self.former_slot = None  # of the poll
+        self.former_slot = self.former_repeat = None  # of the poll
         self.told = {}  # for each person who is left out of all dates, the start of the meeting that they were told
         self.has_quorum = False
         self.renames = 0
@@ -594,27 +594,20 @@ class MeetingMachine(RuleBasedStateMachine):
     @precondition(lambda self: "Cleo" in self.users and self.renames)  # late, so that most steps have her
     @rule()
     def delete_user(self):
-        """Her marked hours stay in the poll, as those of a guest without emails."""
+        """Her marked hours go with her."""
         assert commands.call("delete_user", self.office.emails["Cleo"], "--yes").code == 0
         self.users.remove("Cleo")
         reported = [
-            "Ann"
-            for kind, model in self.meetings.items()
-            if kind == "page" and model.upcoming and "Cleo" in model.invited - model.left
+            "Ann" for model in self.meetings.values() if model.upcoming and "Cleo" in model.invited - model.left
         ]
-        self.meetings = {
-            kind: replace(model, unsubscribed=model.unsubscribed | {"Cleo"}) if kind == "poll" else model.remove("Cleo")
-            for kind, model in self.meetings.items()
-        }
-        self.office.links.pop(("Cleo", self.paths["poll"]), None)
+        self.meetings = {kind: model.remove("Cleo") for kind, model in self.meetings.items()}
         self.check(reported)
-        pages = [self.office.browsers["Ann"].get(self.paths[kind]).text for kind in self.meetings if kind == "page"]
+        pages = [self.office.browsers["Ann"].get(self.paths[kind]).text for kind in self.meetings if kind != "api"]
         for text in (commands.call("export_users").out, *pages):
             assert "Cleo" not in text
             assert self.office.emails["Cleo"] not in text
-        redis, poll_id = django_redis.get_redis_connection(), self.paths["poll"].rpartition("/")[2]
-        assert find_keys_containing(redis, self.office.emails["Cleo"]) == []
-        assert [key for key in find_keys_containing(redis, "Cleo") if poll_id not in str(key)] == []
+        for text in ("Cleo", self.office.emails["Cleo"]):
+            assert find_keys_containing(django_redis.get_redis_connection(), text) == []
 
     # The invariants
 
@@ -657,7 +650,7 @@ class MeetingMachine(RuleBasedStateMachine):
     def record_history(self, old, new):
         self.declined_quarters |= dict.fromkeys(new.left - old.left, to_quarters(new.meetings))
         if old.meetings and dict(old.meetings).keys().isdisjoint(dict(new.meetings)):
-            self.former_slot = old.slot(old.upcoming[0])
+            self.former_slot, self.former_repeat = old.slot(old.upcoming[0]), old.repeat
 
     def tell_left_out(self, names):
         """Return who learns now that the poll takes place without them. A cancellation says that too."""
@@ -687,9 +680,11 @@ class MeetingMachine(RuleBasedStateMachine):
     def check_former_time(self):
         model, slot = self.meetings["poll"], self.former_slot
         page = read_text(Client().get(self.paths["poll"], headers={"Accept-Language": "en-GB"}))
-        is_shown = slot and slot[0] not in dict(model.meetings) and slot[1] > self.office.now
+        is_kept = slot and slot[0] in dict(model.meetings) and self.former_repeat in (None, model.repeat)
+        is_shown = slot and not is_kept and slot[1] > self.office.now
         expected = [(f"{local(slot[0]):%a %-d %b}", f"{local(slot[0]):%H:%M}")] if is_shown else []
         assert re.findall(r"Previously: (\w+ \d+ \w+).*?(\d\d:\d\d)", page) == expected
+        assert bool(re.search(r"Previously: [^(]*, every ", page)) == bool(is_shown and self.former_repeat)
         assert ("The scheduled time was canceled." in page) == (not model.meetings)
 
     def check(self, recipients):

@@ -104,8 +104,8 @@ def test_hold_makes_a_marked_hour_unavailable(poll, create_poll, query):
     assert seen == [["07 10:00-12:00"]]
 
 
-def test_meetings_of_the_next_user_with_her_email_do_not_count(api_request, poll, root, create_user, book, query):
-    assert api_request("DELETE", f"/users/{DORA}", root).status_code == 204
+def test_meetings_of_the_next_user_with_her_email_do_not_count(poll, create_user, book, query):
+    users.delete(DORA)  # as earlier releases did
     create_user(DORA, name="Doris", availability=ALWAYS)
     book()
 

@@ -17,6 +17,7 @@ from user_service.store import locks, users
 DORA, LAPTOP = "dora@example.org", "d" * 24
 NINE, TEN = "monday.09", "monday.10"
 SERIES = {"repeat": "weekly", "until": "2030-01-21"}
+RESERVES_NOTHING = "Hours marked here don’t reserve the meeting’s time."
 WINDOW = "start=2030-01-01&end=2030-04-01"
 
 
@@ -95,22 +96,58 @@ def test_organizer_is_reserved_under_any_name(new_poll, ann, reserved):
     assert reserved(ANN) == ["01-07T09:00"]
 
 
-def test_open_access_says_that_hours_reserve_nothing(new_poll, dora, settings, reserved):
+def test_open_access_says_that_a_guests_hours_reserve_nothing(new_poll, dora, settings, reserved):
     settings.IS_OPEN = True
-    browser, note = open_browser(LAPTOP), "Hours marked here don’t reserve the meeting’s time."
-    assert note not in read_text(browser.get(new_poll.path))
+    browser = open_browser(LAPTOP)
+    assert RESERVES_NOTHING not in read_text(browser.get(new_poll.path))
     browser.cookies["w2meet_email"] = DORA
 
-    pages = [
-        browser.get(new_poll.path),
-        save(browser, new_poll.path, week=DORA),
-        save(browser, new_poll.path, free=NINE),
-    ]
+    pages = [browser.get(new_poll.path), save(browser, new_poll.path, name="Dora", free=NINE)]
 
-    assert all(note in read_text(page) for page in pages)
+    assert all(RESERVES_NOTHING in read_text(page) for page in pages)
     settings.IS_OPEN = False
     new_poll.schedule()
     assert reserved() == []
+
+
+@pytest.mark.parametrize("gets_new_key", [False, True])
+def test_with_open_access_her_corrected_week_stays_hers(api_request, new_poll, dora, settings, book, gets_new_key):
+    settings.IS_OPEN = True
+    browser, key = open_browser(LAPTOP), LAPTOP
+    browser.cookies["w2meet_email"] = DORA
+    pages = [save(browser, new_poll.path, week=DORA), save(browser, new_poll.path, free=NINE)]
+    if gets_new_key:
+        key = api_request("POST", f"/events/{new_poll.id}/people/Dora/key", new_poll.key).json()["key"]
+
+    save(open_browser(key), new_poll.path, free=[NINE, TEN])
+    new_poll.schedule()
+
+    assert not any(RESERVES_NOTHING in read_text(page) for page in pages)
+    assert list(new_poll.stored.participants) == ["ben", "cleo", "dora"]
+    assert book() == 409
+
+
+@pytest.mark.parametrize("is_left_out", [False, True])
+def test_namesake_of_a_user_is_not_asked_about_a_rename(poll, laptop, create_user, create_token, is_left_out):
+    create_user("second@example.org", name="Dora")
+    if is_left_out:
+        save(laptop, poll.path, week=DORA)
+        poll.schedule_anyway()
+        laptop.post(f"{poll.path}/people", {"remove": "Dora", "sure": "remove"})
+        poll.call("DELETE", "/slot")
+        assert list(poll.stored.absent_participants) == ["dora"]
+
+    save(open_browser(token=create_token("second@example.org")), poll.path, name="Dora K.", free=NINE)
+
+    assert poll.stored.get_participant("Dora K.").owner.email == "second@example.org"
+
+
+def test_namesake_of_a_guest_is_asked_because_that_answer_may_be_hers(new_poll, laptop):
+    new_poll.answer("Dora", "e" * 24)
+
+    page = laptop.post(new_poll.path, read_form(laptop.get(new_poll.path)) | {"name": "Eve", "free": NINE})
+
+    assert "Is Dora now called Eve?" in read_text(page)
 
 
 def test_older_answer_becomes_hers_when_she_claims_it(new_poll, laptop, reserved):
@@ -284,7 +321,8 @@ def test_slow_request_stores_no_email_of_a_user_who_is_being_deleted(new_poll, l
 
 
 @pytest.mark.parametrize("uses_command", [False, True])
-def test_deleting_her_leaves_the_hours_of_a_guest(api_request, poll, root, reserved, uses_command):
+def test_deleting_her_removes_her_answer(api_request, poll, root, reserved, uses_command):
+    poll.call("PATCH", "", {"required_people": ["Dora"]})
     poll.schedule()
     assert reserved()
 
@@ -293,8 +331,8 @@ def test_deleting_her_leaves_the_hours_of_a_guest(api_request, poll, root, reser
     else:
         assert api_request("DELETE", f"/users/{DORA}", root).status_code == 204
 
-    assert poll.stored.get_participant("Dora").owner is None
-    assert DORA not in repr(poll.stored)
+    assert list(poll.stored.participants) == ["ben", "cleo"]
+    assert "dora" not in repr(poll.stored).lower()
 
 
 def test_next_user_with_her_email_is_not_reserved(api_request, poll, root, create_user, reserved):

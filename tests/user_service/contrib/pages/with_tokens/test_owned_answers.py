@@ -147,7 +147,7 @@ def test_next_user_with_the_email_has_no_access(api_request, phone, root, create
 
 
 @pytest.mark.parametrize("has_declined", [False, True])
-def test_delete_user_leaves_the_answer_of_a_guest_without_the_id(poll, phone, dora, has_declined):
+def test_delete_user_removes_her_answer(poll, phone, dora, has_declined):
     user_id = users.get(DORA).id
     if has_declined:
         poll.schedule()
@@ -156,7 +156,7 @@ def test_delete_user_leaves_the_answer_of_a_guest_without_the_id(poll, phone, do
     assert commands.call("delete_user", DORA, "--yes").code == 0
 
     assert user_id not in str(get_redis_connection().hgetall(keys.event(poll.id)))
-    assert "Dora" in read_text(open_browser(poll.key).get(poll.path))
+    assert "Dora" not in read_text(open_browser(poll.key).get(poll.path))
 
 
 def test_delete_user_keeps_the_owners_of_other_answers(poll, phone, dora, bob, can_save):
@@ -164,7 +164,7 @@ def test_delete_user_keeps_the_owners_of_other_answers(poll, phone, dora, bob, c
 
     assert commands.call("delete_user", BOB, "--yes").code == 0
 
-    assert poll.stored.get_participant("Bob").owner is None
+    assert poll.stored.get_participant("Bob") is None
     assert can_save(dora)
 
 
