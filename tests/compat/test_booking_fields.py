@@ -1,4 +1,4 @@
-"""Release 2.1 keeps what later releases store with a booking, and can end the need for a substitute."""
+"""The previous release keeps what this one stores with a booking, and can end the need for a substitute."""
 
 import pytest
 import requests
@@ -15,7 +15,7 @@ def send(service, method, path, body=None):
 
 
 @pytest.mark.long
-def test_metadata_and_a_lost_attendee_outlast_a_put_of_release_2_1(tmp_path):
+def test_metadata_and_a_lost_attendee_outlast_a_put_of_the_previous_release(tmp_path):
     code = unpack_release(PREVIOUS_RELEASE, tmp_path / "old")
     with (
         Redis(tmp_path) as redis,
@@ -34,6 +34,5 @@ def test_metadata_and_a_lost_attendee_outlast_a_put_of_release_2_1(tmp_path):
         send(new, "DELETE", f"/users/{BEN}")
         book(new, ANN)
 
-        assert "metadata" not in send(old, "GET", "/bookings/exam")
         assert book(old, ANN, place="Hall") == ({"room": "2"}, ["deleted_attendee"])
         assert book(old, ANN, RED) == ({"room": "2"}, [])

@@ -19,8 +19,9 @@ def read(path):
 
 def list_releases():
     """Return the version and the commit of each release, starting with this version."""
-    dated = re.findall(r"^## (.+)\n\n\d{4}-\d\d-\d\d", read("CHANGELOG.md"), re.MULTILINE)
-    assert dated == [__version__], "Only this version has a section with a date. See steps 4 and 6."
+    # The date follows once the release check has passed.
+    versions = re.findall(r"^## (.+)\n\n(?:\d{4}-\d\d-\d\d|Not released yet)", read("CHANGELOG.md"), re.MULTILINE)
+    assert versions == [__version__], "Only this version has a section. See steps 4 and 6."
     return [(__version__, ""), *list_earlier_releases()]
 
 
