@@ -16,7 +16,7 @@ from common.domain.timezones import format_rfc3339, to_local
 from common.domain.week import DAYS
 from common.domain.yielding import yield_often
 from common.scheduling.models import CommonTime
-from common.scheduling.serializers.queries import MAX_ATTENDEES_IN_URL, AvailabilityQuerySerializer
+from common.scheduling.serializers.queries import MAX_ATTENDEES_IN_URL, AvailabilityQuerySerializer, PoolTextsField
 from common.scheduling.serializers.results import (
     EXAMPLE_RESULT,
     AttendeeListField,
@@ -27,10 +27,10 @@ from common.scheduling.serializers.results import (
 
 
 class HeatmapParamsSerializer(AvailabilityQuerySerializer):
-    """An availability query in a URL, which has room for fewer attendees and no pools."""
+    """An availability query in a URL, which has room for fewer attendees."""
 
     max_attendees = MAX_ATTENDEES_IN_URL
-    pools = None  # type: ignore[assignment]
+    pools = PoolTextsField()
 
 
 @extend_schema_serializer(component_name="Partly")

@@ -48,7 +48,7 @@ def test_pools_start_with_their_minimum_size() -> None:
     ("pool", "message"),
     [
         (("3", ANN, BOB), "There are only 2 attendees."),
-        (("2",), "This field is required."),
+        (("2",), "This list may not be empty."),
         (("ann",), "Enter a valid email address."),
     ],
 )

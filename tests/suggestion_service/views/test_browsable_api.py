@@ -90,7 +90,7 @@ def test_format_links_repeat_a_posted_query(client, store_user):
 
 
 def test_query_that_no_url_can_repeat_has_no_links(client, store_user):
-    query = {"pools": [{"attendees": [store_user("ann", "monday 09-12")]}], **FUTURE_WEEK}
+    query = {"attendees": [store_user(f"u{number}", "monday 09-12") for number in range(51)], **FUTURE_WEEK}
 
     page, rejected = (client.post("/suggestions", body, format="json", headers=HTML) for body in (query, {}))
 

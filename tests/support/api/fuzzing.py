@@ -245,7 +245,9 @@ def _fix_attendees(values: dict[str, Any]) -> None:
         return
     values.pop("event", None)
     if "pools" in values:  # an attendee cannot fill two pools
-        values["pools"] = [] if "repeat" in values else [{"attendees": ["pool@example.org"]}]
+        is_text = not isinstance(values["pools"], list) or any(isinstance(pool, str) for pool in values["pools"])
+        pools = ["pool@example.org"] if is_text else [{"attendees": ["pool@example.org"]}]
+        values["pools"] = pools if values["pools"] and "repeat" not in values else []
     if "repeat" in values:
         values.setdefault("timezone", "UTC")
         for name in ("prefer", "seed", "stretches"):

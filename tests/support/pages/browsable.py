@@ -57,3 +57,13 @@ def read_controls(page: Any, method: str = "put") -> dict[str, str]:
     text_areas = re.findall('<textarea [^>]*?name="(.*?)".*?>(.*?)</textarea>', form, re.DOTALL)
     selects = re.findall('<select [^>]*?name="([^"]*)">(?:(?!</select>).)*?value="([^"]*)" selected', form, re.DOTALL)
     return {name: unescape(text) for name, text in inputs + text_areas + selects if text}
+
+
+def read_text_area(page: Any, name: str) -> str:
+    return unescape(re.findall(f'<textarea [^>]*?name="{name}".*?>(.*?)</textarea>', page.text, re.DOTALL)[0])
+
+
+def send_query_form(client: Any, path: str, texts: dict[str, Any]) -> Any:
+    """Return the page of a query form, which redirects to its tidied URL."""
+    response = client.get(path, texts, headers=HTML)
+    return client.get(response["Location"], headers=HTML) if "Location" in response else response

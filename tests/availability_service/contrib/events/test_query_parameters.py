@@ -65,7 +65,8 @@ def is_repeated(client: APIClient, examples: Query, name: str) -> bool:
 
 @override_settings(PUBLIC_URLS={"user-service": "", "suggestion-service": "https://meet.example.org"})
 def is_kept_by_link(client: APIClient, examples: Query, name: str) -> bool:
-    page = client.get(PATH, build_query(examples, name), headers={"Accept": BROWSER})
+    query = build_query({**examples, "pools": f"1,{email('room')}"}, name)
+    page = client.get(PATH, query, headers={"Accept": BROWSER})
     [url] = re.findall('<a href="([^"]*)">Suggestions</a>', page.text)
     return name in parse_qs(urlsplit(unescape(url)).query)
 
@@ -89,7 +90,6 @@ EXCEPTIONS = {
     (is_repeated, "min_attendees"): "It filters or shortens the result, and is no part of the meeting.",
     (is_repeated, "names"): "It filters or shortens the result, and is no part of the meeting.",
     (is_kept_by_link, "names"): "It says how a result is shown, and not who meets or when.",
-    (is_kept_by_link, "pools"): "A URL cannot have pools.",
 }
 
 
