@@ -2,6 +2,8 @@
 
 from collections.abc import Iterable
 from datetime import date, datetime
+from functools import reduce
+from operator import and_, or_
 from zoneinfo import ZoneInfo
 
 from common.domain.group import AttendeeIndex, Segment
@@ -35,12 +37,10 @@ def summarize_series(series: SeriesSuggestion, common_time: CommonTime) -> Serie
 
 
 def get_series_attendees(series: SeriesSuggestion, common_time: CommonTime) -> int:
-    """Return all attendees, except the members of pools who cannot attend every meeting."""
-    index = common_time.attendee_index
-    always_present = index.everyone
-    for meeting in series.meetings:
-        always_present &= meeting.present
-    return always_present | (index.everyone & ~index.to_bitmask(common_time.query.pool_attendees))
+    """Return those who can attend any meeting, except the members of pools who cannot attend every meeting."""
+    present = [meeting.present for meeting in series.meetings]
+    pool_members = common_time.attendee_index.to_bitmask(common_time.query.pool_attendees)
+    return reduce(and_, present) | (reduce(or_, present) & ~pool_members)
 
 
 def _get_date(meeting: Segment, tz: ZoneInfo) -> date:

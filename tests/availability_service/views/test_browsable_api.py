@@ -98,7 +98,6 @@ def test_empty_result_leads_to_the_week_of_an_attendee_without_hours(store_user,
     url = read_links(page)["Edit the weekly availability of new@example.org"]
     assert url == f"{users.url}/users/new@example.org/availability"
     assert "later end" not in read_messages(page)
-    assert "min_attendees" in read_messages(page)
     assert '<details class="well" open>' in page.text
 
 
