@@ -49,7 +49,7 @@ def test_clear_removes_only_the_given_dates():
 @pytest.mark.parametrize(
     ("arguments", "error"),
     [
-        (["2030-02-31", "--hours", "off"], "from: Write a date that exists"),
+        (["2030-02-31", "--hours", "off"], "from: Write a valid date as year-month-day"),
         (["2030-01-08", "2030-01-07", "--clear"], "to: The last date must not be before the first."),
         (["2030-01-08", "2032-01-07", "--hours", "off"], "At most 366 days"),
         (["2030-01-08", "--hours", "22-6"], "hours: '22-6' ends before it starts."),

@@ -97,7 +97,7 @@ def test_list_of_users_shows_its_search_field(client):
 def test_bad_date_is_named_at_the_top_and_marked(client):
     page = submit(client.post, OVERRIDES, **{"from": "2030-02-31", "to": "2030-03-01", "intervals": ""})
 
-    assert "from: Write a date that exists" in get_banner(page)
+    assert "from: Write a valid date as year-month-day" in get_banner(page)
     assert get_marked_fields(page) == ["from"]
 
 

@@ -69,7 +69,7 @@ def test_overrides_are_in_words_with_the_year_unless_it_is_this_one(client, time
     page = client.get(OVERRIDES, headers=HTML)
 
     assert read_rows(page) == [
-        {"Date": "Mon 7 Jan", "Hours": "day off"},
+        {"Date": "Mon 7 Jan", "Hours": "off"},
         {"Date": "Tue 7 Jan 2031", "Hours": "09:00-10:15"},
     ]
     assert read_caption(page) == "2 rows. Times are in Europe/Berlin."

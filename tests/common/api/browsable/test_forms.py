@@ -68,14 +68,17 @@ def test_form_exists_only_if_it_can_send_the_whole_body(values: Any, is_required
 @pytest.mark.parametrize(
     ("path", "shown"),
     [
-        ("emails[0]", {"emails": ["1: Wrong."]}),
-        ("names[11]", {"names": ["12: Wrong."]}),
+        ("emails[0]", {"emails": ["“a”: Wrong."]}),
+        ("names[11]", {"names": ["Wrong."]}),
         ("emails", {"emails": ["Wrong."]}),
         ("numbers[3]", {"numbers": ["Wrong."]}),
         ("", {}),
     ],
 )
-def test_error_is_shown_once_at_its_field_and_names_its_line(path: str, shown: dict[str, list[str]]) -> None:
-    form = build_submitted_form(SampleSerializer(), FormBody(), [{"field": path, "message": "Wrong."}] * 2)
+def test_error_is_shown_once_at_its_field_and_quotes_its_item(path: str, shown: dict[str, list[str]]) -> None:
+    body = FormBody()
+    body["emails"] = ["a"]
+
+    form = build_submitted_form(SampleSerializer(), body, [{"field": path, "message": "Wrong."}])
 
     assert {control.name: control.errors for control in form.visible if control.errors} == shown
