@@ -24,7 +24,7 @@ import requests
 from tests.support.api.stub_server import StubServer, respond_with
 from tests.support.calendars.emulators import install, pip_install
 from tests.support.system import commands
-from tests.support.system.releases import OldService, unpack_release
+from tests.support.system.releases import PREVIOUS_RELEASE, OldService, unpack_release
 from tests.support.system.servers import ROOT, Redis, Service, System
 
 pytestmark = pytest.mark.long
@@ -231,7 +231,7 @@ def test_generated_client_runs_the_example_and_the_core_flow(
     ]
 
 
-@pytest.mark.parametrize("commit", [None, "626c7a5f"], ids=["this release", "2.1"])
+@pytest.mark.parametrize("commit", [None, PREVIOUS_RELEASE], ids=["this release", "previous release"])
 def test_generated_client_books_with_the_scope_bookings(folder: Path, commit: str | None) -> None:
     build_service = partial(OldService, unpack_release(commit, folder / "old")) if commit else Service
     with build_service("user-service") as source:

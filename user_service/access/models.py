@@ -83,12 +83,7 @@ class Caller:
 
 
 # With ACCESS=open, this is the caller of every request.
-ADMINISTRATOR = Caller(
-    email=None,
-    scopes=frozenset(ALL_SCOPES) - {Scope.READ_BOOKINGS},  # `/me` lists them, and older generated clients reject it
-    token_id="-",  # noqa: S106
-    sees_all=True,
-)
+ADMINISTRATOR = Caller(email=None, scopes=frozenset(ALL_SCOPES), token_id="-", sees_all=True)  # noqa: S106
 
 
 def get_administrator() -> Caller:

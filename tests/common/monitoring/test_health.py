@@ -102,7 +102,6 @@ def test_dependencies_of_a_dependency_are_included(get_health: Callable[..., Any
 def test_warnings_of_indirect_dependencies_are_included(
     get_health: Callable[..., Any], stub_server: StubServer
 ) -> None:
-    """An intermediate service of release 1.2 has no `warnings` field, but forwards them inside `dependencies`."""
     redis = {"redis": REDIS["redis"] | {"warnings": [FULL]}}
     users = {"user-service": {"status": "healthy", "dependencies": redis}}
     stub_server.behave = respond_with({"service": "user-service", "status": "healthy", "dependencies": users})

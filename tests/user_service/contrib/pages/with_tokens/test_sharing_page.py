@@ -169,7 +169,7 @@ def test_keep_mine_that_redis_rejects_names_no_rule(ann, visitor, api_request):
     assert fetch_sharing(visitor)["rule"] == "everyone"
 
 
-def test_form_of_an_older_release_keeps_the_rule(visitor: Client) -> None:
+def test_form_without_sharing_fields_keeps_the_rule(visitor: Client) -> None:
     submit(visitor, WEEK, rule="list", people=BOB)
     form = get_form_data(visitor.get(WEEK))
     for name in ("rule", "people", "is_default"):
