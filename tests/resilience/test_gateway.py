@@ -234,10 +234,10 @@ def test_open_system_serves_local_requests_through_the_gateway_but_no_proxy(runn
             return requests.get(url, headers=headers, timeout=30).status_code
 
         assert get_status(f"{gateway.url}/users") == 200
-        for name in ("Forwarded", "X-Forwarded-For"):
-            assert get_status(f"{gateway.url}/users", **{name: FORGED[name]}) == 503
-            assert get_status(f"{gateway.url}/health", **{name: FORGED[name]}) == 200
-        # All that the gateway of 2.1 sends, which runs until the end of an upgrade.
+        for name, value in {**FORGED, "X-Real-IP": "192.0.2.1"}.items():
+            assert get_status(f"{gateway.url}/users", **{name: value}) == 503, name
+            assert get_status(f"{gateway.url}/health", **{name: value}) == 200
+        # All that the gateway of 2.2 sends without a proxy. It runs until the end of an upgrade.
         assert get_status(f"{users.url}/users", **{"X-Forwarded-For": HOST, "X-Forwarded-Proto": "http"}) == 200
 
 
