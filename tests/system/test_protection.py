@@ -102,7 +102,7 @@ def test_data_is_marked_once_a_full_redis_has_room(tmp_path: Path) -> None:
         with Service("user-service", REDIS_URL=own.url, ACCESS="token") as users:
             assert users.is_healthy()
             client.config_set("maxmemory", 0)
-            assert users.is_healthy()
+            eventually(lambda: users.is_healthy() and client.exists(TOKENS_MARK), "the mark")
 
         with Service("user-service", REDIS_URL=own.url, ACCESS="") as users:
             assert requests.get(f"{users.url}/users", timeout=30).status_code == 503
