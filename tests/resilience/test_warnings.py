@@ -144,6 +144,19 @@ def test_redis_that_denies_a_command(command: str, tmp_path: Path) -> None:
         assert_problem(created, 503, text)
 
 
+@pytest.mark.parametrize(
+    "options",
+    [("--user", "default", "on", "nopass", "~*", "&*", "+@all", "-time"), ("--rename-command", "TIME", "CLOCK")],
+    ids=["denied", "removed"],
+)
+def test_redis_without_the_time_that_tokens_need(options: tuple[str, ...], tmp_path: Path) -> None:
+    with (
+        Redis(tmp_path, None, *options) as redis,
+        Service("user-service", REDIS_URL=redis.url, WEB_CONCURRENCY="1") as users,
+    ):
+        assert find_codes(users) == {"redis-rights"}
+
+
 def test_documented_acl_is_sufficient(tmp_path: Path) -> None:
     manual = (ROOT / "common/manual/operating/redis.md").read_text()
     (words,) = re.findall(r"^redis-cli acl setuser w2meet (.*?)^```", manual, re.MULTILINE | re.DOTALL)
