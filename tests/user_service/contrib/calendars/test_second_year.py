@@ -39,9 +39,9 @@ HALF_HOURLY = calendar(event(0, 0.25, "RRULE:FREQ=MINUTELY;INTERVAL=30"))
 HOME = "/remote.php/dav/calendars/ann@example.org/"
 UNAVAILABLE = respond_with_error("503 Service Unavailable", {"code": "serviceNotAvailable"})
 # RFC 4791, section 7.8
-BEYOND_MAX_DATE = respond_with(
-    f"<error {dav.NAMESPACES}><C:max-date-time/></error>".encode(), "403 Forbidden", "application/xml"
-)
+MAX_DATE_ERROR = f"<error {dav.NAMESPACES}><C:max-date-time/></error>".encode()
+BEYOND_MAX_DATE = respond_with(MAX_DATE_ERROR, "403 Forbidden", "application/xml")
+MAX_DATE_CONFLICT = respond_with(MAX_DATE_ERROR, "409 Conflict", "application/xml")
 
 
 @pytest.fixture
@@ -161,7 +161,9 @@ def test_caldav_server_that_times_out_for_732_days_is_read_for_400(client, nextc
 
 
 @pytest.mark.parametrize("names", [["team"], ["work", "team"]], ids=["one calendar", "all calendars"])
-@pytest.mark.parametrize("failure", [close_connection, BEYOND_MAX_DATE], ids=["broken off", "max-date-time"])
+@pytest.mark.parametrize(
+    "failure", [close_connection, BEYOND_MAX_DATE, MAX_DATE_CONFLICT], ids=["broken off", "403", "409"]
+)
 def test_caldav_query_that_fails_costs_only_the_second_year_for_some_hours(client, nextcloud, names, failure):
     working = dict(nextcloud.routes)
     for name in names:

@@ -11,7 +11,7 @@ from urllib3.util import parse_url
 
 from common.domain.timezones import DAY, EPOCH
 from user_service.contrib.calendars.sandbox.clients import webdav
-from user_service.contrib.calendars.sandbox.clients.http import Fetcher, FetchResponse
+from user_service.contrib.calendars.sandbox.clients.http import PRECONDITION_STATUSES, Fetcher, FetchResponse
 from user_service.contrib.calendars.sandbox.clients.webdav import (
     CALDAV,
     DAV,
@@ -107,7 +107,7 @@ def _multiget_events(fetcher: Fetcher, url: str, paths: list[str]) -> dict[str, 
 def _send_query(fetcher: Fetcher, method: str, url: str, body: str) -> FetchResponse:
     """Raise SyncError, also if the query ends after the server's `max-date-time` (RFC 4791, section 7.8)."""
     response = webdav.send_request(fetcher, method, url, 1, body)
-    if response.status == HTTPStatus.FORBIDDEN and b"max-date-time" in response.content:
+    if response.status in PRECONDITION_STATUSES and b"max-date-time" in response.content:
         raise RetryableSyncError(READING_FORBIDDEN.format(server=parse_url(url).host))
     return response
 
