@@ -144,11 +144,17 @@ def render_error_page(
 
 def csrf_failure(request: HttpRequest, reason: str = "") -> HttpResponse:
     """Render the error page for a form that failed the CSRF check. This is the `CSRF_FAILURE_VIEW`."""
-    if not request.is_secure() and request.headers.get("Origin") == f"https://{request.get_host()}":
+    other_scheme = "http" if request.is_secure() else "https"
+    if request.headers.get("Origin") == f"{other_scheme}://{request.get_host()}":
         logger.warning(
-            "Rejected a form, because the browser uses HTTPS, but the proxy reports HTTP. In containers, set "
-            "FORWARDED_PROTO=https. Any other proxy must send X-Forwarded-Proto, and be in FORWARDED_ALLOW_IPS."
+            "Rejected a form, because the browser uses %s, but the proxy reports %s. In containers, set "
+            "FORWARDED_PROTO=%s. Any other proxy must send X-Forwarded-Proto, and be in FORWARDED_ALLOW_IPS.",
+            other_scheme.upper(),
+            str(request.scheme).upper(),
+            other_scheme,
         )
+    else:
+        logger.info("Rejected a form: %s", reason.partition(" - ")[0])  # the rest is a URL, which can have a key
     with activate_language(request):
         if reason == REASON_NO_CSRF_COOKIE:
             detail = gettext(

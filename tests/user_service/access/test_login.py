@@ -63,6 +63,31 @@ def test_log_names_a_proxy_that_hides_https(caplog: pytest.LogCaptureFixture, or
     assert ("FORWARDED_PROTO=https" in caplog.text) == is_named
 
 
+def test_log_names_a_proxy_that_claims_https(caplog: pytest.LogCaptureFixture) -> None:
+    headers = {"Host": "localhost", "Origin": "http://localhost"}
+
+    response = Client(enforce_csrf_checks=True).post("/login", headers=headers, secure=True)
+
+    assert response.status_code == 403
+    assert "the browser uses HTTP, but the proxy reports HTTPS" in caplog.text
+
+
+@pytest.mark.parametrize(
+    ("headers", "cause"),
+    [
+        ({"Origin": "https://secret.example.org"}, "Origin checking failed"),
+        ({"Referer": "https://example.org/secret"}, "Referer checking failed"),
+        ({"Origin": "https://localhost"}, "CSRF cookie not set"),
+    ],
+)
+def test_log_has_the_cause_of_a_rejected_form_but_no_url(
+    caplog: pytest.LogCaptureFixture, headers: dict[str, str], cause: str
+) -> None:
+    Client(enforce_csrf_checks=True).post("/login", headers={"Host": "localhost", **headers}, secure=True)
+
+    assert (f"Rejected a form: {cause}" in caplog.text, "secret" in caplog.text) == (True, False)
+
+
 def test_cookie_is_secure_over_https(ann: str, users: Service) -> None:
     secure = {"X-Forwarded-Proto": "https"}
     with requests.Session() as session:
