@@ -112,6 +112,12 @@ def test_restore_can_be_undone(data: Path, backup: Path) -> None:
     assert (load(data), (data / "calendar-key").read_text()) == ({"ann", "bob"}, "second key")
 
 
+def test_backup_and_its_restore_print_the_same_count(data: Path) -> None:
+    results = [w2meet(data, command, "backup.tar") for command in ("backup", "restore")]
+
+    assert ["Users and events: 1\n" in result.out for result in results] == [True, True]
+
+
 def test_backup_is_private_and_restores_on_a_new_machine(backup: Path, tmp_path: Path) -> None:
     new = tmp_path / "new"
 
