@@ -13,11 +13,11 @@ jobs:
     container: {image: "debian:12", options: --privileged --init --volume /tmp}
     steps:
       - run: apt-get update && apt-get install --yes bzip2 ca-certificates curl git iproute2 procps python3-venv
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
         with: {fetch-depth: 0} # the compatibility tests start earlier releases
-      - uses: actions/setup-node@v6
+      - uses: actions/setup-node@v7
         with: {node-version-file: .node-version}
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         with: {micromamba-binary-path: /usr/local/bin/micromamba, init-shell: none}
       - run: git config --global --add safe.directory '*'
       - run: .ci/release

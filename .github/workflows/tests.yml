@@ -7,10 +7,10 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 56 # twice the slowest time in common/manual/contributing/tests.md
     steps:
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
         with: {fetch-depth: 0} # the compatibility tests start earlier releases
-      - uses: actions/setup-python@v6
-      - uses: actions/setup-node@v6
+      - uses: actions/setup-python@v7
+      - uses: actions/setup-node@v7
         with: {node-version-file: .node-version}
       - run: .ci/run
 
@@ -18,16 +18,16 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 30
     steps:
-      - uses: actions/checkout@v6
-      - uses: actions/setup-python@v6
+      - uses: actions/checkout@v7
+      - uses: actions/setup-python@v7
       - run: make test-compose
 
   mac:
     runs-on: macos-latest
     timeout-minutes: 15
     steps:
-      - uses: actions/checkout@v6
-      - uses: actions/setup-python@v6
+      - uses: actions/checkout@v7
+      - uses: actions/setup-python@v7
       - run: make .venv/run
       - name: Start the system, and send the first query of the README
         run: |
