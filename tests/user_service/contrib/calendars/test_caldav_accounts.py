@@ -22,12 +22,15 @@ from tests.support.calendars.calendar_api import (
     sync_again,
     sync_due,
 )
+from tests.support.store.crashes import run_with_pause
 from tests.support.system.servers import HOST
-from user_service.contrib.calendars import store, sync
+from user_service.contrib.calendars import services, store, sync
 from user_service.contrib.calendars.connect.selection import get_selection_to_keep
+from user_service.contrib.calendars.models import Calendar, CalendarKind
 
 pytestmark = pytest.mark.usefixtures("ann", "calendar_keys")
 
+ANN = "ann@example.org"
 PAGE = "/week/ann@example.org/calendars"
 HOURS = {"own": (0, 1), "team": (2, 3), "sport": (4, 5), "new": (6, 7)}
 OPTIONS = {"owner": "ann@work.example", "tentative": "free", "transparent": "busy"}
@@ -79,6 +82,66 @@ def list_choices():
 
 def choose(server, *names):
     assert Client().post(PAGE, {"choose": "work", "counts": list(map(server.get_url, names))}).status_code == 302
+
+
+@pytest.mark.parametrize("url_end", ["", "/"])
+def test_password_that_is_sent_again_keeps_the_selection(client, server, url_end):
+    put(client, WORK, server.build_account() | {"password": "mistyped"})
+    sync_due()
+
+    put(client, WORK, server.build_account() | {"url": server.url + url_end})
+    sync_due()
+
+    assert (get_work_calendar(client)["state"], busy(client)) == ("ok", busy_in("own", "team"))
+
+
+def test_selection_in_the_request_replaces_the_stored_one(client, server):
+    put(client, WORK, server.build_account("sport"))
+    sync_due()
+
+    assert busy(client) == busy_in("sport")
+
+
+@pytest.mark.parametrize("field", ["url", "username"])
+def test_another_account_does_not_inherit_the_selection(client, server, field):
+    account = server.build_account()
+
+    put(client, WORK, account | {field: f"{account[field]}/other"})
+    put(client, WORK, account)
+    sync_due()
+
+    assert busy(client) == busy_in("own", "team", "sport")
+
+
+def test_selection_that_is_gone_is_not_kept(client, server):
+    put(client, WORK, server.build_account("gone"))
+    sync_due()
+
+    put(client, WORK, server.build_account())
+    sync_due()
+
+    assert busy(client) == busy_in("own", "team", "sport")
+
+
+def test_account_can_be_sent_again_after_its_key_was_lost(client, server, settings):
+    settings.CALENDAR_KEYS = [Fernet.generate_key().decode()]
+
+    assert put(client, WORK, server.build_account()).status_code == 202
+    sync_due()
+
+    assert busy(client) == busy_in("own", "team", "sport")
+
+
+def test_selection_that_changes_while_the_password_is_saved_is_kept(client, server):
+    def choose_sport():
+        services.change_caldav_account(ANN, "work", {"calendars": [server.get_url("sport")]}, host=HOST)
+
+    credentials = {"url": server.url, "username": USERNAME, "password": PASSWORD}
+    calendar = Calendar(name="work", kind=CalendarKind.CALDAV)
+    _, has_paused = run_with_pause(lambda: services.save_source(ANN, calendar, credentials), b"HSET", choose_sport)
+    sync_due()
+
+    assert (has_paused, busy(client)) == (True, busy_in("sport"))
 
 
 def test_unlisted_calendar_is_missing_under_its_last_name_until_it_returns(client, server):
@@ -170,6 +233,7 @@ def test_unlisted_calendar_keeps_its_name_after_new_options(client, server):
 
 
 def test_account_without_a_selection_misses_no_deleted_calendar(client, server):
+    client.delete(WORK)
     put(client, WORK, server.build_account())
     sync_due()
 
