@@ -62,16 +62,24 @@ def subtract_break(hours: Hours, text: str, days: str = EVERY_DAY, *, is_24_hour
         raise ValueError(f"The break {text[:64]!r} must be one range in the daytime. Give each break its own column.")
     if pause.is_off:
         return hours
-    later = pause._replace(start=pause.start + _HALF_DAY, end=pause.end + _HALF_DAY)
-    days_with_break = {shift.day for shift in shifts if pause.overlaps(shift)}
-    missed = [shift for shift in shifts if shift.day not in days_with_break and later.overlaps(shift)]
-    is_clear = is_24_hour or has_am_or_pm(text) or (days_with_break and (pause.end > _HALF_DAY or text.startswith("0")))
-    if missed and not is_clear:
-        raise ValueError(f"The break {text[:64]!r} misses the shift {missed[0]}. Add am or pm to both times.")
+    if not (is_24_hour or has_am_or_pm(text)):
+        _validate_time_of_day(pause, text, shifts)
     before = (shift._replace(end=min(shift.end, pause.start)) for shift in shifts)
     after = (shift._replace(start=max(shift.start, pause.end)) for shift in shifts)
     untouched = (shift for shift in hours if shift not in shifts)
     return (*(part for part in (*before, *after) if part.start < part.end), *untouched)
+
+
+def _validate_time_of_day(pause: Shift, text: str, shifts: list[Shift]) -> None:
+    """Raise ValueError if a break without am or pm, such as 1-2, meets a day's shift only twelve hours later."""
+    days_with_break = {shift.day for shift in shifts if pause.overlaps(shift)}
+    looks_like_24_hour = pause.end > _HALF_DAY or text.startswith("0")
+    if days_with_break and looks_like_24_hour:
+        return
+    later = pause._replace(start=pause.start + _HALF_DAY, end=pause.end + _HALF_DAY)
+    for shift in shifts:
+        if shift.day not in days_with_break and later.overlaps(shift):
+            raise ValueError(f"The break {text[:64]!r} misses the shift {shift}. Add am or pm to both times.")
 
 
 @lru_cache(maxsize=4096)

@@ -24,6 +24,7 @@ _DAYS_OFF = re.compile(r"\b(?:off|not?|non|rest|unavailable|closed|except)\b")
 _BREAK_WORD = r"\b(?:lunch|meal|break|(?:mittags)?pause|descanso)(?:s|time)?\b"
 _NO_BREAK = r"availability|shift(?! break)|before|after|pre|post|with(?:out)?|minus|less|(?:in|ex)cl\w*|vor|nach|ohne"
 _BREAK = re.compile(rf"(?!.*\b(?:{_NO_BREAK}|no (?:\w+ )?{_BREAK_WORD})\b).*{_BREAK_WORD}")
+_LUNCH_SHIFT = re.compile("lunch(?: service| hours)?")
 _ABSENCE = re.compile(
     r"absen[ct]|(?<!last )\bleave\b(?! time)|vacation|holiday|time off|\bpto\b|\bsick|out of office|"
     r"abwesen|urlaub|\bcong[eé]s?\b|ausencia|vacaciones",
@@ -47,16 +48,11 @@ class WeekFinder:
         self._days = {column: days for column, (days, _) in zip(self._columns, headers, strict=True)}
         self._words = {column: words for column, (_, words) in zip(self._columns, headers, strict=True)}
         self._labels = {column: _END.sub("", _START.sub("", words)).strip() for column, words in self._words.items()}
-        self._breaks = {column for column in self._columns if _BREAK.match(self._labels[column])}
-        layouts = self._find_layouts([column for column in self._columns if column not in self._breaks])
-        if layouts and all(any("dinner" in c.words for c in each.columns) for each in layouts):  # a lunch is a shift
-            self._breaks = {c for c in self._breaks if not re.fullmatch("lunch(?: service| hours)?", self._labels[c])}
-            layouts = self._find_layouts([column for column in self._columns if column not in self._breaks])
-        self.listed = list(filter(self._is_listed, layouts))
-        self.all_layouts = self._find_layouts(self._columns) if self._breaks else list(layouts)  # also of breaks
-        labels = [{self._labels[c] for c in layout.columns if c in self._breaks} for layout in self.all_layouts]
-        with_one_break = (layout for layout, own in zip(self.all_layouts, labels, strict=True) if len(own) == 1)
-        layouts += [layout for layout in with_one_break if layout.is_divided_by(self._breaks)]
+        self._breaks = self._find_break_columns()
+        without_breaks = self._find_layouts_without(self._breaks)
+        self.listed = list(filter(self._is_listed, without_breaks))
+        self.all_layouts = self._find_layouts(self._columns) if self._breaks else without_breaks  # also of breaks
+        layouts = without_breaks + list(filter(self._is_divided_by_one_break, self.all_layouts))
         self.layouts = sorted(layouts, key=lambda layout: (layout not in self.listed, -len(layout.columns)))
 
     def choose(self, chosen: list[Column]) -> WeekLayout | None:
@@ -89,22 +85,54 @@ class WeekFinder:
 
     def find_breaks(self, layout: WeekLayout) -> tuple[list[Column], list[Column]]:
         """Return the columns beside a layout whose header names a break, and those that only split its hours."""
-        others = [column for column in self._columns if column not in layout.columns]
-        named = [
-            c for c in others if c in self._breaks and any(values.has_range(v) or values.is_time(v) for v in c.values)
-        ]
-        return named, [c for c in others if not (c in named or self._days[c]) and is_usual(layout.find_splits(c))]
+        named, guessed = [], []
+        for column in self._columns:
+            if column in layout.columns:
+                continue
+            if column in self._breaks and any(values.has_range(cell) or values.is_time(cell) for cell in column.values):
+                named.append(column)
+            elif not self._days[column] and is_usual(layout.find_splits(column)):
+                guessed.append(column)
+        return named, guessed
 
     def get_break_days(self, column: Column, layout: WeekLayout | None) -> str:
         """Return the days in the header of a break, or else all days. Raise FileFormatError if they are in doubt."""
         [(days, words)] = values.split_headers([column.header.text])
-        abbreviated = {self._days[each] for each in self._days if each.words in words.split()} - {""}  # Di in Di Pause
-        indexes = [c.index for c in layout.day_columns or filter(self._days.get, layout.columns)] if layout else []
-        is_between_days = indexes and min(indexes) < column.index < max(indexes)
-        is_for_some_days = is_between_days or any(map(values.find_weekdays, words.split()))  # as Pause Mo-Do
-        if (_DAYS_OFF.search(words) or len(abbreviated) > 1) if days or abbreviated else is_for_some_days:
+        abbreviated_days = self._find_abbreviated_days(words)
+        if days or abbreviated_days:
+            if _DAYS_OFF.search(words) or len(abbreviated_days) > 1:
+                raise FileFormatError(_BREAK_DAYS.format(column.header.text))
+            return days or abbreviated_days.pop()
+
+        has_unread_days = any(map(values.find_weekdays, words.split()))  # as in "Pause Mo-Do"
+        if has_unread_days or (layout and self._is_between_days(column, layout)):
             raise FileFormatError(_BREAK_DAYS.format(column.header.text))
-        return days or min(abbreviated, default=EVERY_DAY)
+        return EVERY_DAY
+
+    def _find_abbreviated_days(self, words: str) -> set[str]:
+        """Return the days of the columns whose whole header is one of these words, such as "Di" in "Di Pause"."""
+        return {days for column, days in self._days.items() if days and column.words in words.split()}
+
+    def _is_between_days(self, column: Column, layout: WeekLayout) -> bool:
+        with_days = layout.day_columns or [each for each in layout.columns if self._days.get(each)]
+        indexes = [each.index for each in with_days]
+        return bool(indexes) and min(indexes) < column.index < max(indexes)
+
+    def _find_break_columns(self) -> set[Column]:
+        """Return the columns whose header names a break. If all other hours include a dinner, a lunch is a shift."""
+        breaks = {column for column in self._columns if _BREAK.match(self._labels[column])}
+        lunches = {column for column in breaks if _LUNCH_SHIFT.fullmatch(self._labels[column])}
+        layouts = self._find_layouts_without(breaks) if lunches else []
+        if layouts and all(map(_has_dinner, layouts)):
+            return breaks - lunches
+        return breaks
+
+    def _is_divided_by_one_break(self, layout: WeekLayout) -> bool:
+        labels = {self._labels[column] for column in layout.columns if column in self._breaks}
+        return len(labels) == 1 and layout.is_divided_by(self._breaks)
+
+    def _find_layouts_without(self, breaks: set[Column]) -> list[WeekLayout]:
+        return self._find_layouts([column for column in self._columns if column not in breaks])
 
     def _find_layouts(self, columns: list[Column]) -> list[WeekLayout]:
         days = [column for column in columns if self._days[column]]
@@ -215,6 +243,10 @@ def _holds_days(column: Column) -> bool:
         return any(map(values.find_weekdays, column.values))
     are_days = (len(cell) > 2 and values.find_weekdays(cell) for cell in column.values)  # M and F may be genders
     return is_usual(are_days) and not _DAYS_OFF.search(column.words)
+
+
+def _has_dinner(layout: WeekLayout) -> bool:
+    return any("dinner" in column.words for column in layout.columns)
 
 
 def _find_edge(column: Column) -> re.Pattern[str] | None:

@@ -69,10 +69,15 @@ class WeekLayout:
 
     def is_divided_by(self, breaks: set[Column]) -> bool:
         """Return whether `breaks` only end a first shift, and perhaps start a second: Start, Break, Resume, End."""
-        days = [day for day in (self.shift, *self.times_by_days.values()) if breaks.intersection(chain(*day))]
-        return all(
-            len(day) == 2 and day[0][-1] in breaks and breaks.isdisjoint([day[0][0], day[1][-1]]) for day in days
-        ) and any(self.has_hours(row) and self.is_valid(row) for row in self.columns[0].sample)
+        for shifts in (self.shift, *self.times_by_days.values()):
+            if breaks.isdisjoint(chain(*shifts)):
+                continue
+            if len(shifts) != 2:
+                return False
+            first, second = shifts
+            if first[-1] not in breaks or first[0] in breaks or second[-1] in breaks:
+                return False
+        return any(self.has_hours(row) and self.is_valid(row) for row in self.columns[0].sample)
 
     def find_unclear_cells(self, cells: list[str]) -> list[str]:
         """Return the cells of an invalid row that cannot be read on their own, and that another text could repair."""
