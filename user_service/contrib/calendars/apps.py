@@ -1,14 +1,12 @@
 """App configuration."""
 
 from collections.abc import Callable
-from contextlib import suppress
 from typing import Any
 
 from django.apps import AppConfig
 from django.core.checks import register
 
 from common.domain.intervals import Intervals
-from common.exceptions import ServiceUnavailable
 from user_service.contrib.calendars.checks import check_settings
 from user_service.contrib.calendars.models import Calendar, CalendarKind, TentativePolicy
 
@@ -94,8 +92,5 @@ def on_repair_due(*, page: list[Any], **kwargs: Any) -> None:
 
 def on_periodic_tasks_due(**kwargs: Any) -> None:
     from user_service.contrib.calendars.erasure import rewrite_if_due  # noqa: PLC0415
-    from user_service.store.locks import end_expired_retirements  # noqa: PLC0415
 
-    with suppress(ServiceUnavailable):  # in a cluster, the other tasks can go on without one node
-        end_expired_retirements()
     rewrite_if_due()

@@ -16,7 +16,7 @@ from django.dispatch import Signal
 from common.config import timezone_rules
 from common.exceptions import ServiceUnavailable
 from user_service.contrib.lib import heartbeat
-from user_service.store import users
+from user_service.store import locks, users
 
 # How long to wait before polling an empty queue again.
 POLL_INTERVAL_SECONDS = 0.5
@@ -126,6 +126,8 @@ class Worker:
                 self._repair_times.insert(0, repair_time)
                 raise
         timezone_rules.warn_if_outdated()  # the system may be updated while W2Meet keeps running
+        with suppress(ServiceUnavailable):  # in a cluster, the other tasks can go on without one node
+            locks.end_expired_retirements()
         periodic_tasks_due.send(Worker)
 
     def _send_heartbeat(self) -> None:

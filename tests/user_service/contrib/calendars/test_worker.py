@@ -1,16 +1,20 @@
-"""The worker's repair of data from earlier releases."""
+"""The worker's own tasks: the repair of data from earlier releases, and the expiry of retired users."""
 
 import os
 import signal
 from collections.abc import Iterator
+from datetime import timedelta
 from typing import Any
 
 import pytest
+from django.utils import timezone
+from django_redis import get_redis_connection
 
 from common.exceptions import ServiceUnavailable
 from tests.support.system.commands import call
 from user_service.contrib.lib import worker
 from user_service.models import User
+from user_service.store import keys, locks
 
 
 @pytest.fixture
@@ -46,3 +50,16 @@ def test_all_users_are_repaired_at_startup_and_once_more(steps: list[str]) -> No
 
     assert steps.count("repair") == 3
     assert steps[-3:] == ["periodic"] * 3
+
+
+def test_retired_user_is_removed_after_an_hour(client, ann, time_machine):
+    def count_after_a_run():
+        assert call("run_worker", "--once").code == 0
+        return get_redis_connection().scard(keys.retired_users(keys.TAGS[0]))
+
+    assert client.delete(f"/users/{ann['email']}").status_code == 204
+    assert count_after_a_run() == 1
+
+    time_machine.move_to(timezone.now() + timedelta(seconds=locks.RETIRED_SECONDS))
+
+    assert count_after_a_run() == 0
