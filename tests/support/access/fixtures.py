@@ -1,6 +1,11 @@
 """Fixtures for ACCESS=token: users with tokens, an administrator, and the three services as real processes.
 
-The `conftest.py` of each package with tokens imports them. They replace those of the same name in outer packages.
+The `conftest.py` of each package with tokens imports them. They replace those of the same name in outer packages:
+
+- `ann`, `bob` and the administrator `root` are stored users too, but the value of each fixture is that user's token.
+- `api_request` takes the token before the body: `api_request("PUT", path, ann, body)`.
+- `users` starts a real user-service with tokens, and `system` starts all three. Do not use an app's own fixture
+  `server`, which starts one without tokens.
 """
 
 import os

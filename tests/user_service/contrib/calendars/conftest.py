@@ -1,4 +1,13 @@
-"""Fixtures for the tests of the calendars app."""
+"""Fixtures for the tests of the calendars app.
+
+To sync from a server, use:
+
+- Google or Microsoft: the fixture `google` or `microsoft`, with `oauth_settings`. `provider` runs a test with each.
+- A feed: the fixture `feed` of `test_sync_feeds.py`. In another module, serve the file with `stub_server`, and request
+  `calendar_keys`.
+- CalDAV: the fixture `server` of `sandbox/clients/test_caldav.py`, a real server. In another module, start `Radicale`
+  from `tests/support/calendars/caldav_servers.py`.
+"""
 
 from collections.abc import Iterator
 from ipaddress import ip_network
