@@ -427,7 +427,7 @@ def test_bookings_that_only_touch_the_window_are_not_listed(api_request: Any, bo
     assert [meeting["start"] for meeting in series["meetings"]] == ["2030-01-14T09:00:00Z"]
 
 
-def test_past_booking_stays_listed_but_is_not_busy_time(api_request: Any, book: Any) -> None:
+def test_past_booking_stays_listed_and_stays_busy_time(api_request: Any, book: Any) -> None:
     now = datetime.now(UTC).replace(microsecond=0)
     times = [
         {"start": format_utc(now + timedelta(hours=at)), "end": format_utc(now + timedelta(hours=at + 1))}
@@ -444,7 +444,7 @@ def test_past_booking_stays_listed_but_is_not_busy_time(api_request: Any, book: 
             "two",
         ]
         assert [booking["id"] for booking in list_bookings(api_request, f"attendees={ANN}")[0]] == ["two"]
-        assert len(busy) == 1
+        assert len(busy) == 2
 
 
 def test_booking_of_an_earlier_release_gets_its_id_without_a_new_version(api_request: Any, book: Any) -> None:

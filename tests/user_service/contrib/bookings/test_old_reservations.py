@@ -1,0 +1,159 @@
+"""Reservations that are over 30 days past move to the user's history, where lists still find them."""
+
+from datetime import UTC, datetime, timedelta
+
+import pytest
+from django_redis import get_redis_connection
+
+from tests.support.meetings.events import ANN, BEN, MONDAY, hour
+from tests.support.system.commands import call
+from user_service.contrib.calendars import store as calendar_store
+from user_service.contrib.calendars.models import RESERVATIONS_CALENDAR
+from user_service.contrib.meetings.identifiers import derive_booking_event_id
+from user_service.contrib.meetings.services.history import build_calendar
+from user_service.contrib.meetings.services.reserved_time import get_reserved_starts
+from user_service.store import keys
+
+END = datetime(2030, 1, 7, 10, tzinfo=UTC)  # of `hour(9)`
+EXAM, COURSE = map(derive_booking_event_id, ["exam", "course"])
+WEEKLY = {"repeat": "weekly", "until": "2030-04-29"}  # 17 Mondays
+
+
+def after(days):
+    start = END + timedelta(days=days, hours=4)
+    return {"start": start.isoformat(), "end": (start + timedelta(hours=1)).isoformat()}
+
+
+@pytest.fixture
+def book_later(book, time_machine):
+    """Return a function that lets days pass after END, and then books Ann, which rewrites her reservations."""
+
+    def book_later(days):
+        time_machine.move_to(END + timedelta(days=days))
+        assert book(f"after-{days}", after(days), ANN).status_code == 201
+
+    return book_later
+
+
+def count(event_id, email=ANN):
+    """Return how many reservations of an event are in the user's calendar, and how many in the history."""
+    calendar = calendar_store.get_reservations_calendars([email]).get(email)
+    parts = calendar.reservations if calendar else {}, calendar_store.get_history(email)
+    return tuple(sum(key.startswith(event_id) for key in part) for part in parts)
+
+
+def list_ids(api_request, email=ANN):
+    page = api_request("GET", f"/bookings?attendees={email}&start=2030-01-07&end=2030-01-08").json()
+    return [item["id"] for item in page["results"]]
+
+
+def store_like_2_2(slots):
+    """Write Ann's reservations without touching her history."""
+    calendar_store.change_calendars([ANN], RESERVATIONS_CALENDAR, lambda *_: build_calendar(slots, 0))
+
+
+def run_worker():
+    assert call("run_worker", "--once").code == 0
+
+
+def test_booking_moves_the_old_reservations_of_its_attendees(book, book_later, api_request):
+    book("exam", hour(9))
+    book("course", hour(12), ANN, **WEEKLY)
+
+    book_later(29)
+    assert (count(EXAM), count(COURSE)) == ((1, 0), (17, 0))
+    book_later(40)
+
+    assert (count(EXAM), count(COURSE)) == ((0, 1), (15, 2))
+    assert list_ids(api_request) == ["exam", "course"]
+    assert len(get_reserved_starts([ANN], 0, 1 << 40)[COURSE]) == 17
+
+
+def test_present_bookings_and_lists_do_not_read_the_history(book, book_later, api_request):
+    book("exam", hour(9))
+    book_later(40)
+    redis = get_redis_connection()
+    [field] = set(redis.hkeys(keys.sync_cache(ANN))) - {RESERVATIONS_CALENDAR.encode()}
+    redis.hset(keys.sync_cache(ANN), field, "damaged")
+
+    assert book("checkup", after(41), ANN).status_code == 201
+    assert book("checkup", after(42), ANN).status_code == 200
+    assert book("forced", after(42), ANN, if_free=False).status_code == 201
+    assert api_request("DELETE", "/bookings/checkup").status_code == 204
+    assert len(api_request("GET", "/bookings?start=2030-02-01").json()["results"]) == 2
+
+
+def test_change_of_an_old_booking_changes_the_history(book, book_later, api_request):
+    book("exam", hour(9), ANN)
+    book_later(40)
+
+    book("exam", hour(9), BEN)
+    assert (count(EXAM), count(EXAM, BEN)) == ((0, 0), (0, 1))
+    book("exam", after(41), BEN)
+    assert (count(EXAM, BEN), list_ids(api_request, BEN)) == ((1, 0), [])
+
+
+def test_deleting_the_last_old_booking_leaves_nothing(book, time_machine, api_request):
+    book("exam", hour(9))
+    time_machine.move_to(END + timedelta(days=31))
+    run_worker()
+    assert (count(EXAM), list_ids(api_request)) == ((0, 1), ["exam"])
+
+    api_request("DELETE", "/bookings/exam")
+
+    assert not get_redis_connection().exists(keys.sync_cache(ANN), keys.calendars(ANN))
+
+
+def test_expired_poll_is_not_reported_as_an_unlisted_meeting(book_later, create_event, join, api_request):
+    poll = create_event(**MONDAY)
+    join(poll, "Ann", is_new=False)
+    api_request("PUT", f"{poll.path}/slot", hour(9), poll.key)
+
+    book_later(40)
+
+    assert not api_request("GET", f"/bookings?attendees={ANN}&start=2030-01-07").json()["unlisted"]
+
+
+def test_history_follows_a_new_email_and_is_deleted_with_its_user(book, book_later, api_request):
+    book("exam", hour(9), ANN, BEN)
+    book_later(40)
+
+    assert call("change_email", ANN, "a@example.org").code == 0
+    assert list_ids(api_request, "a@example.org") == ["exam"]
+    assert call("delete_user", "a@example.org", "--yes").code == 0
+
+    assert get_redis_connection().keys("kept:*") == [keys.sync_cache(BEN).encode()]
+
+
+def test_worker_restores_all_old_reservations_of_a_user_in_one_write(book, book_later, api_request):
+    for start in (9, 10, 11):
+        book(f"exam-{start}", hour(start))
+    book_later(40)
+    get_redis_connection().delete(keys.sync_cache(ANN), keys.calendars(ANN))
+    before, _ = calendar_store.get_user_calendars(ANN)
+
+    run_worker()
+
+    user, _ = calendar_store.get_user_calendars(ANN)
+    assert list_ids(api_request) == ["exam-9", "exam-10", "exam-11"]
+    assert user.sync_status["change"] == before.sync_status["change"] + 1
+
+
+def test_worker_removes_from_the_history_what_2_2_has_deleted(book, book_later):
+    book("exam", hour(9))
+    book_later(40)
+    get_redis_connection().delete(keys.event(EXAM))
+
+    run_worker()
+
+    assert count(EXAM) == (0, 0)
+
+
+def test_history_is_ignored_for_a_series_that_2_2_has_shortened(book, book_later):
+    book("course", hour(12), ANN, **WEEKLY)
+    book_later(60)
+    start, end = first = calendar_store.get_history(ANN)[COURSE]
+
+    store_like_2_2({COURSE: first})
+
+    assert get_reserved_starts([ANN], 0, end + 100_000) == {COURSE: [start]}
