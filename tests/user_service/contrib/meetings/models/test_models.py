@@ -127,7 +127,7 @@ def test_every_field_of_an_event_has_a_stored_key() -> None:
     specific = {field.name for origin in (Poll, PageBooking, ApiBooking) for field in fields(origin)}
 
     assert shared.isdisjoint(specific)
-    without_own_key = {"id", "origin", "shifts", "has_unsaved_shift", "unknown_fields"}
+    without_own_key = {"id", "origin", "shifts", "has_unsaved_shift", "has_ended_link", "unknown_fields"}
     assert sorted(EVENT_KEYS.values()) == sorted((shared | specific) - without_own_key)
 
 

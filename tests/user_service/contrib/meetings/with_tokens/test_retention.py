@@ -101,7 +101,8 @@ def test_poll_announces_when_it_expires_before_and_after_a_late_change(office, t
     assert office.call("GET", f"/events/{event_id}").json()["expires_at"] == "2030-06-02T12:00:00Z"
 
 
-def test_worker_does_not_keep_a_past_series_whose_time_zone_gets_other_rules(office, time_machine):
+def test_worker_does_not_keep_a_past_series_whose_time_zone_gets_other_rules(office, time_machine, settings):
+    settings.BOOKING_DAYS = MONTH.days
     event_id = book_series(office)
     expiry, revision = get_expiry(event_id), store.get(event_id).revision
     time_machine.move_to(expiry - timedelta(days=1))
