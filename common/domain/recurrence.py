@@ -46,6 +46,13 @@ def get_period(day: date, first: date, frequency: str) -> tuple[date, date]:
     return start, start + _get_step(frequency) * DAY
 
 
+def get_counterparts(day: date, frequency: str, new_first: date, new_frequency: str) -> list[date]:
+    """Return the dates that a new series has in the week, fortnight or month of a date of another series."""
+    start, end = get_period(day, day, frequency)
+    period = (start + offset * DAY for offset in range((end - start).days))
+    return [other for other in period if is_series_date(other, new_first, new_frequency)]
+
+
 def iter_series_starts(first: int, last: date, frequency: str, tz: ZoneInfo) -> Iterator[int]:
     """Yield the start of each meeting, at the local time of `first`. Omit times that a DST transition skips."""
     first_local_start = to_local(first, tz)

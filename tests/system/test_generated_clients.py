@@ -250,4 +250,6 @@ def test_generated_client_books_with_the_scope_bookings(folder: Path, commit: st
         "freebusy:read:all bookings",
         "talk 2030-01-07T08:00:00+00:00 1 None",
         "weekly 2030-01-07T10:00:00+00:00 2 None",
+        "talk weekly moved",
+        "talk",
     ]

@@ -27,6 +27,8 @@ def build_booking_calendar(booking_id: str, aggregate: EventAggregate, organizer
 
     With an `organizer`, it is an invitation (RFC 5546) to the attendees and the invitees.
     """
+    if not aggregate.event.meetings:  # the response to a PUT that has ended a series
+        return build_meeting_calendar()
     uid = build_booking_uid(booking_id, aggregate.event)
     calendar = build_meeting_calendar(build_meeting(aggregate, uid=uid, description=""))
     if organizer:

@@ -11,44 +11,11 @@ import pytest
 from tests.support.api.problems import assert_problem
 from tests.support.api.threads import call_concurrently
 from tests.support.meetings.events import ANN, BEN, FIRST, RED, SEMINAR
+from tests.support.meetings.series import DATES, at, regular
 from tests.support.store.crashes import Primaries, run_until_write, run_with_pause
 from user_service.contrib.meetings.tasks import sync_stalled_reservations
 
-DATES = ["03-04", "03-11", "03-18", "03-25", "04-01", "04-08", "04-15"]
 ONLY_IF_NEW = {"If-None-Match": "*"}
-
-
-def at(day, time="10:30"):
-    start = datetime.fromisoformat(f"2030-{day}T{time}")
-    return {"start": start.isoformat(), "end": (start + timedelta(hours=1)).isoformat(), "timezone": "Europe/Berlin"}
-
-
-@pytest.fixture
-def seminar(book):
-    assert book("seminar", FIRST, **SEMINAR).status_code == 201
-
-
-@pytest.fixture
-def move(book):
-    def move(day, slot, *attendees, to="moved", **fields):
-        return book(to, slot, *attendees, **{"booking": "seminar", "replaces": f"2030-{day}", **fields})
-
-    return move
-
-
-@pytest.fixture
-def agenda(api_request):
-    """Return a function that lists a user's meetings as `03-04T10:00`."""
-
-    def agenda(email=ANN):
-        items = api_request("GET", f"/users/{email}/meetings?timezone=Europe/Berlin").json()["results"]
-        return sorted(meeting["start"][5:16] for item in items for meeting in item["meetings"])
-
-    return agenda
-
-
-def regular(*, without=()):
-    return [f"{day}T10:00" for day in DATES if day not in without]
 
 
 @pytest.mark.usefixtures("seminar")
@@ -120,7 +87,7 @@ def test_series_without_another_date_is_canceled(api_request, book, move, agenda
     ("fields", "status", "message"),
     [
         ({"replaces": "2030-03-12"}, 400, "replaces: The series has no meeting on 2030-03-12"),
-        ({"replaces": 5}, 400, "replaces: Write a date"),
+        ({"replaces": 5}, 400, "replaces: Write a valid date"),
         ({"booking": "single"}, 400, "replaces: "),
         ({"booking": "unknown"}, 404, "There is no such booking"),
         ({"to": "seminar"}, 400, "booking: Save the replacement under another id"),
@@ -172,10 +139,10 @@ def test_precondition_rejects_all_but_a_repeat(book, move):
 
 @pytest.mark.usefixtures("seminar")
 def test_repeat_succeeds_after_the_date_has_left_the_series(book, move):
-    move("04-15", at("04-16"))
+    move("04-15", at("04-02"))
     book("seminar", FIRST, repeat="weekly", until="2030-04-08")
 
-    assert move("04-15", at("04-16")).status_code == 200
+    assert move("04-15", at("04-02")).status_code == 200
 
 
 def test_replacing_the_first_date_does_not_shift_the_others(book, move, agenda):
@@ -188,7 +155,7 @@ def test_replacing_the_first_date_does_not_shift_the_others(book, move, agenda):
 
 @pytest.mark.usefixtures("seminar")
 @pytest.mark.parametrize("change", ["canceled", "shortened"])
-def test_replacement_stays_if_the_date_goes_between_the_two_writes(api_request, book, move, agenda, change):
+def test_replacement_goes_with_its_date_between_any_two_writes(api_request, book, move, agenda, change):
     restore, remaining = Primaries([django_redis.get_redis_connection()]).snapshot(), []
     change_series = partial(api_request, "DELETE", "/bookings/seminar")
     if change == "shortened":
@@ -202,9 +169,9 @@ def test_replacement_stays_if_the_date_goes_between_the_two_writes(api_request, 
         if not has_paused:
             break
         statuses.append(response.status_code)
-        assert agenda() == remaining + ["04-16T10:30"] * (response.status_code == 201)
+        assert agenda() == remaining
 
-    assert set(statuses[statuses.index(201) :]) == {201}
+    assert {400, 201} <= set(statuses) <= {400, 404, 201}
 
 
 def test_concurrent_requests_replace_all_dates(api_request, book, move, agenda):

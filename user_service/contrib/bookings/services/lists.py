@@ -13,12 +13,13 @@ from common.domain.yielding import yield_often
 from user_service.access.models import Caller
 from user_service.contrib.bookings.models import BookingCandidates, BookingFilter, ListedBooking
 from user_service.contrib.bookings.permissions import may_access_booking
-from user_service.contrib.bookings.services.attendees import get_attendees
+from user_service.contrib.bookings.services.attendees import build_attendees
 from user_service.contrib.meetings import store as event_store
 from user_service.contrib.meetings.identifiers import BOOKING_ID_PREFIX
 from user_service.contrib.meetings.services.agenda import find_majority_timezone
 from user_service.contrib.meetings.services.conflicts import find_conflicts
 from user_service.contrib.meetings.services.reserved_time import get_reserved_events
+from user_service.store.availability import get_availabilities
 
 
 def resolve_window(booking_filter: BookingFilter, everyone: Mapping[str, str] | None = None) -> Window:
@@ -27,10 +28,10 @@ def resolve_window(booking_filter: BookingFilter, everyone: Mapping[str, str] | 
     `everyone` has the time zones of those users by email.
 
     Raises:
-        UnknownAttendees: An attendee is not a user.
         ValidationError: The window is empty.
     """
-    attendees = get_attendees(booking_filter.attendees)
+    users, _ = get_availabilities(booking_filter.attendees)
+    attendees = build_attendees(users)
     name = booking_filter.timezone or attendees.shared_timezone or find_majority_timezone(everyone or {})
     tz = timezones.get_timezone(name)
     start = to_minute(booking_filter.start or timezone.now(), tz, round_up=False)

@@ -1,0 +1,75 @@
+"""The worker links the replacements of the previous release, which in turn keeps the links of this one."""
+
+from datetime import UTC, datetime, timedelta
+
+import pytest
+import requests
+
+from tests.support.meetings.events import ALWAYS, ANN, BEN, FIRST, SEMINAR
+from tests.support.meetings.series import at
+from tests.support.system import commands
+from tests.support.system.releases import PREVIOUS_RELEASE, OldService, unpack_release
+from tests.support.system.servers import Redis, Service
+
+pytestmark = pytest.mark.long
+
+
+def send(service, method, path, body=None):
+    response = requests.request(method, f"{service.url}{path}", json=body, timeout=30)
+    response.raise_for_status()
+    return response.content and response.json()
+
+
+def book(service, booking_id, slot, **fields):
+    return send(service, "PUT", f"/bookings/{booking_id}", {"title": "Class", "attendees": [ANN], **slot, **fields})
+
+
+def list_ids(service):
+    return [item["id"] for item in send(service, "GET", "/bookings?start=2020-01-01")["results"]]
+
+
+@pytest.fixture
+def system(tmp_path):
+    code = unpack_release(PREVIOUS_RELEASE, tmp_path / "old")
+    with (
+        Redis(tmp_path) as redis,
+        Service("user-service", REDIS_URL=redis.url) as new,
+        OldService(code, "user-service", REDIS_URL=redis.url) as old,
+    ):
+        for email in (ANN, BEN):
+            send(new, "POST", "/users", {"email": email, "name": "Someone", "availability": ALWAYS})
+        yield old, new, redis.url
+
+
+def test_worker_links_a_replacement_whose_date_is_still_skipped(system):
+    old, new, redis_url = system
+    book(old, "seminar", FIRST, **SEMINAR)
+    book(old, "moved", at("03-12"), booking="seminar", replaces="2030-03-11")
+    book(old, "restored", at("03-19"), booking="seminar", replaces="2030-03-18")
+    book(old, "seminar", FIRST, **SEMINAR, skipped=["2030-03-11"])
+
+    assert commands.run("user_service", "run_worker", "--once", REDIS_URL=redis_url).code == 0
+    book(old, "seminar", FIRST, **SEMINAR, skipped=["2030-03-11"], place="Hall")
+    book(old, "moved", at("03-13"))
+
+    assert send(new, "GET", "/bookings/seminar")["replacements"] == [{"id": "moved", "date": "2030-03-11"}]
+    assert send(new, "GET", "/bookings/moved")["replacement_for"] == {"id": "seminar", "date": "2030-03-11"}
+    send(new, "DELETE", "/bookings/seminar")
+    assert list_ids(old) == ["restored"]
+
+
+def test_previous_release_lists_an_earlier_part_and_keeps_its_links(system):
+    old, new, _ = system
+    start = datetime.now(UTC).replace(second=0, microsecond=0) - timedelta(days=10)
+    slot = {"start": start.isoformat(), "end": (start + timedelta(hours=1)).isoformat(), "timezone": "UTC"}
+    rule = {"repeat": "weekly", "until": str(start.date() + timedelta(weeks=4))}
+    book(old, "seminar", slot, **rule)
+    [part_id] = book(new, "seminar", slot, **rule, attendees=[BEN])["earlier_parts"]
+
+    for booking_id in list_ids(old):
+        path = f"/bookings/{booking_id}"
+        send(old, "PUT", path, send(old, "GET", path) | {"place": "Hall"})
+
+    assert send(new, "GET", f"/bookings/{part_id}")["earlier_part_of"] == "seminar"
+    assert book(new, "seminar", slot, **rule, attendees=[BEN])["earlier_parts"] == [part_id]
+    assert list_ids(new) == [part_id, "seminar"]

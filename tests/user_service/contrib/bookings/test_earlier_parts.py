@@ -1,0 +1,259 @@
+"""A change of a series leaves the meetings that have begun alone: they become an earlier part."""
+
+from functools import partial
+from itertools import count
+
+import django_redis
+import pytest
+
+from tests.support.api.problems import assert_problem
+from tests.support.meetings.events import ANN, BEN, FIRST, RED, SEMINAR
+from tests.support.meetings.series import DATES, at, regular
+from tests.support.store.crashes import Primaries, run_until_write
+from tests.support.system.commands import call
+from user_service.contrib.meetings.tasks import sync_stalled_reservations
+
+HELD, REST = regular()[:3], regular()[3:]
+
+
+@pytest.fixture
+def begun(seminar, travel):
+    """It is the Wednesday after the third meeting."""
+    travel("03-20T12:00")
+
+
+@pytest.fixture
+def part_id(begun, change):
+    """Red has replaced Ben after three meetings."""
+    [part_id] = change(FIRST, ANN, RED).json()["earlier_parts"]
+    return part_id
+
+
+def test_new_attendee_gets_only_the_upcoming_meetings(part_id, agenda, read):
+    assert [agenda(email) for email in (ANN, BEN, RED)] == [regular(), HELD, REST]
+    assert read()["start"] == "2030-03-25T10:00:00+01:00"
+    assert (
+        read(part_id).items() >= {"attendees": [ANN, BEN], "until": "2030-03-18", "earlier_part_of": "seminar"}.items()
+    )
+
+
+@pytest.mark.usefixtures("begun")
+@pytest.mark.parametrize(
+    ("slot", "fields", "rest"),
+    [
+        (at("03-04", "15:00"), {}, [f"{day}T15:00" for day in DATES[3:]]),
+        (at("03-25", "10:00"), {}, REST),
+        (at("03-07", "10:00"), {}, ["03-28T10:00", "04-04T10:00", "04-11T10:00"]),
+        (at("03-21", "10:00"), {}, ["03-21T10:00", "03-28T10:00", "04-04T10:00", "04-11T10:00"]),
+        (FIRST, {"repeat": "fortnightly"}, ["04-01T10:00", "04-15T10:00"]),
+    ],
+)
+def test_new_time_applies_to_the_rest_and_a_repeat_changes_nothing(change, agenda, travel, slot, fields, rest):
+    first = change(slot, **fields)
+    assert agenda() == HELD + rest
+
+    for time in ("03-20T12:05", "04-09T12:00", "04-30T12:00"):
+        travel(time)
+        assert (change(slot, **fields)["ETag"], agenda()) == (first["ETag"], HELD + rest)
+
+
+def test_shorter_rhythm_adds_no_past_meetings(change, travel, agenda):
+    change(repeat="fortnightly")
+    travel("03-27T12:00")
+
+    change()
+
+    assert agenda() == regular(without=["03-11", "03-25"])
+
+
+@pytest.mark.usefixtures("begun")
+def test_series_that_becomes_a_single_meeting_keeps_its_past(book, agenda):
+    assert_problem(book("seminar", at("03-19")), 400, "start: This time has passed. To end the series")
+    assert book("seminar", at("03-26")).status_code == 200
+    assert agenda() == [*HELD, "03-26T10:30"]
+
+
+@pytest.mark.usefixtures("begun")
+@pytest.mark.parametrize(
+    ("fields", "meetings"),
+    [
+        ({"title": "Course"}, regular()),
+        ({"skipped": ["2030-03-11"]}, regular(without=["03-11"])),
+        ({"until": "2030-03-11"}, HELD[:2]),
+    ],
+)
+def test_texts_and_named_dates_need_no_earlier_part(change, agenda, fields, meetings):
+    assert "earlier_parts" not in change(**fields).json()
+    assert agenda() == meetings
+
+
+@pytest.mark.usefixtures("begun")
+def test_date_that_the_same_request_skips_is_not_kept(change, agenda):
+    assert [change(FIRST, ANN, RED, skipped=["2030-03-11"]).status_code for _ in range(2)] == [200, 200]
+    assert agenda(BEN) == [HELD[0], HELD[2]]
+
+
+@pytest.mark.usefixtures("seminar")
+def test_series_that_stays_over_is_corrected(change, travel, agenda):
+    travel("04-16T12:00")
+
+    assert "earlier_parts" not in change(FIRST, ANN, RED).json()
+    assert (agenda(BEN), agenda(RED)) == ([], regular())
+
+
+@pytest.mark.usefixtures("seminar")
+def test_next_term_under_the_same_id_keeps_the_last_one(change, travel, agenda):
+    travel("04-16T12:00")
+
+    change(at("05-06"), until="2030-05-06")
+
+    assert agenda() == [*regular(), "05-06T10:30"]
+
+
+@pytest.mark.usefixtures("seminar")
+def test_running_meeting_is_kept_and_not_held_again_that_day(change, travel, agenda):
+    travel("03-18T10:30")
+
+    change(at("03-04", "15:00"), ANN, RED)
+
+    assert (agenda(BEN), agenda(RED)[0]) == (HELD, "03-25T15:00")
+
+
+@pytest.mark.usefixtures("seminar")
+@pytest.mark.parametrize("time", ["08:00", "08:45"])
+def test_upcoming_meeting_cannot_move_to_an_hour_that_has_passed(change, travel, agenda, time):
+    travel("03-18T09:00")
+
+    rejected = change(at("03-04", time))
+
+    assert_problem(rejected, 400, "start: This would move the meeting on 2030-03-18 to a time that has passed. Send")
+    assert agenda() == regular()
+    assert change(at("03-25", time)).status_code == 200
+
+
+def test_upcoming_meeting_cannot_move_to_a_weekday_that_has_passed(change, travel):
+    change(at("03-07"))
+    travel("03-20T12:00")
+
+    assert_problem(change(FIRST), 400, "start: This would move the meeting on 2030-03-21")
+
+
+def test_request_that_names_a_meeting_of_an_earlier_part_is_told_its_id(part_id, change, move, agenda):
+    for field, response in {
+        "skipped": change(FIRST, ANN, RED, skipped=["2030-03-11"]),
+        "until": change(FIRST, ANN, RED, until="2030-03-11"),
+        "replaces": move("03-11", at("03-12")),
+    }.items():
+        detail = assert_problem(response, 400, f"{field}: The meeting on 2030-03-1")["detail"]
+        assert f"Change the booking {part_id} instead" in detail
+    assert agenda() == regular()
+
+
+def test_earlier_part_can_be_corrected_but_gets_no_upcoming_date(part_id, read, api_request, agenda, move):
+    put, part = partial(api_request, "PUT", f"/bookings/{part_id}"), read(part_id)
+
+    assert_problem(put(part | {"until": "2030-03-25"}), 400, "until: An earlier part has only past meetings")
+    assert "earlier_parts" not in put(part | {"attendees": [BEN], "skipped": ["2030-03-11"]}).json()
+    assert move("03-18", at("03-19"), BEN, booking=part_id).status_code == 201
+    assert (agenda(ANN), agenda(BEN)) == (REST, [HELD[0], "03-19T10:30"])
+
+
+def test_erased_part_does_not_return_with_a_repeated_request(part_id, api_request, change, agenda):
+    etag = api_request("GET", "/bookings/seminar")["ETag"]
+
+    assert api_request("DELETE", f"/bookings/{part_id}").status_code == 204
+
+    assert api_request("GET", "/bookings/seminar")["ETag"] != etag
+    assert "earlier_parts" not in change(FIRST, ANN, RED).json()
+    assert agenda() == REST
+
+
+def test_each_change_adds_a_part(part_id, change, travel, agenda):
+    travel("04-02T12:00")
+
+    first, second = change(FIRST, ANN, BEN).json()["earlier_parts"]
+
+    assert first == part_id != second
+    assert (agenda(ANN), agenda(RED)) == (regular(), REST[:2])
+
+
+def test_series_ends_if_only_its_earlier_part_has_dates(part_id, change, api_request, agenda):
+    for headers in ({}, {"Accept": "text/calendar"}):
+        assert change(FIRST, ANN, RED, until="2030-03-24", headers=headers).status_code == 200
+
+    assert api_request("GET", "/bookings/seminar").status_code == 404
+    assert agenda() == HELD
+
+
+def test_longest_id_has_an_earlier_part(book, travel, read):
+    book("x" * 100, FIRST, **SEMINAR)
+    travel("03-20T12:00")
+
+    [part_id] = book("x" * 100, FIRST, ANN, **SEMINAR).json()["earlier_parts"]
+
+    assert read(part_id)["attendees"] == [ANN, BEN]
+
+
+@pytest.mark.usefixtures("seminar")
+@pytest.mark.parametrize(("time", "kept"), [("03-01T12:00", []), ("03-18T10:30", HELD), ("04-30T12:00", regular())])
+def test_delete_keeps_what_has_begun_until_that_is_deleted_too(api_request, travel, agenda, time, kept):
+    travel(time)
+
+    assert [api_request("DELETE", "/bookings/seminar").status_code for _ in range(2)] == [204, 404]
+
+    assert agenda() == kept
+    for item in api_request("GET", "/bookings?start=2030-01-01").json()["results"]:
+        assert item["earlier_part_of"] == "seminar"
+        api_request("DELETE", f"/bookings/{item['id']}")
+    assert agenda() == []
+
+
+@pytest.mark.usefixtures("seminar")
+@pytest.mark.parametrize(
+    ("slot", "rest"), [(FIRST, REST), (at("03-18", "15:00"), [f"{day}T15:00" for day in DATES[2:]])]
+)
+def test_booking_the_id_again_doubles_no_held_meeting_and_loses_no_upcoming_one(
+    api_request, change, travel, agenda, slot, rest
+):
+    travel("03-18T12:00")
+    api_request("DELETE", "/bookings/seminar")
+
+    response = change(slot)
+
+    assert (response.status_code, len(response.json()["earlier_parts"]), agenda()) == (201, 1, HELD + rest)
+
+
+def test_id_whose_past_was_erased_starts_afresh(part_id, api_request, change, agenda):
+    api_request("DELETE", "/bookings/seminar")
+    api_request("DELETE", f"/bookings/{part_id}")
+
+    change()
+
+    assert agenda() == regular()
+
+
+@pytest.mark.usefixtures("begun")
+@pytest.mark.parametrize("method", ["PUT", "DELETE"])
+def test_past_survives_a_request_that_dies_at_any_write(api_request, change, agenda, travel, method):
+    restore = Primaries([django_redis.get_redis_connection()]).snapshot()
+    send = partial(change, FIRST, ANN) if method == "PUT" else partial(api_request, method, "/bookings/seminar")
+
+    for number in count(1):
+        restore()
+        travel("03-20T12:00")
+        if not run_until_write(send, number):
+            break
+        travel("03-20T12:01")
+        for _ in range(2):  # it takes one event of each bucket
+            sync_stalled_reservations()
+        assert agenda(BEN) in (regular(), HELD)
+    assert (number > 2, agenda(BEN)) == (True, HELD)
+
+
+def test_deletion_and_a_new_email_reach_an_earlier_part(part_id, agenda):
+    assert call("change_email", ANN, "ann@example.com").code == 0
+    assert call("delete_user", BEN, "--yes").code == 0
+
+    redis = Primaries([django_redis.get_redis_connection()])
+    assert (redis.find(ANN), redis.find(BEN)) == ([], [])
+    assert agenda("ann@example.com") == regular()
