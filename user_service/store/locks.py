@@ -44,6 +44,7 @@ HEARTBEAT_SECONDS = 3
 INTERRUPTED_AFTER_SECONDS = 15  # without a heartbeat
 RETIRED_SECONDS = 3600  # far longer than any request
 RETIRED_USER_BYTES = 6_000  # in the sets of all buckets, with a margin
+_RESERVE_BYTES = 400_000  # Redis allocates about 300 kB of statistics when it first runs the commands of a deletion
 _POLL_SECONDS = 0.2
 _DIGESTS_PER_COMMAND = 1000  # a script can pass at most 8,000 arguments
 
@@ -161,7 +162,7 @@ def compute_retirement_capacity(users: Collection[UserReference]) -> int:
         return len(users)
     last_key = keys.retired_users(keys.TAGS[-1])
     retired_count: int = sum(run_all([command("SISMEMBER", last_key, _digest(user)) for user in users]))
-    return retired_count + max(int(min(free_bytes)), 0) // RETIRED_USER_BYTES
+    return retired_count + max(int(min(free_bytes)) - _RESERVE_BYTES, 0) // RETIRED_USER_BYTES
 
 
 def _change_retired_sets(removed: Sequence[str], added: Sequence[str] = ()) -> None:

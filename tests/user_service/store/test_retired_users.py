@@ -64,3 +64,11 @@ def test_full_redis_allows_one_user_and_the_repeat_of_an_interrupted_list(leave_
     assert "at most 1 " in call("delete_user", single, other, "--yes").err
     assert call("delete_user", *interrupted, "--yes").code == 0
     assert call("delete_user", single, "nobody@example.org", "--yes").out == f"deleted {single}\n"
+
+
+def test_advice_leaves_room_for_the_statistics_of_redis(leave_memory):
+    """Redis allocates about 300 kB when it first sees the commands of a deletion."""
+    emails = create_users(100)
+    leave_memory(350_000)
+
+    assert "at most 1 " in call("delete_user", *emails, "--yes").err
