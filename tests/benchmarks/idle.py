@@ -1,6 +1,7 @@
 """What an idle minute of the worker costs, by the number of stored users: `python -m tests.benchmarks.idle`.
 
-Measures the CPU time of the worker and of Redis, after the scan of all users that the worker runs at startup.
+Measures the CPU time of the worker and of Redis, and the rate of commands, after the scan of all users that the
+worker runs at startup.
 """
 
 import os
@@ -37,19 +38,28 @@ def measure() -> Iterator[str]:
                 )
                 eventually(lambda: is_idle(client), "an idle worker", TIMEOUT_SECONDS)
                 startup_cpu, before = worker.get_cpu_seconds(), client.info("cpu")
+                calls_before = count_commands(client)
                 time.sleep(IDLE_SECONDS)
+                rate = (count_commands(client) - calls_before) / IDLE_SECONDS
                 idle_cpu, after = worker.get_cpu_seconds() - startup_cpu, client.info("cpu")
             redis_cpu = sum(after[name] - before[name] for name in ("used_cpu_user", "used_cpu_sys"))
             minutes = IDLE_SECONDS / 60
             yield (
                 f"{count:,} users: {startup_cpu:.1f} s of CPU at startup, "
-                f"then {idle_cpu / minutes:.2f} s per minute in the worker and {redis_cpu / minutes:.2f} s in Redis"
+                f"then {idle_cpu / minutes:.2f} s per minute in the worker and {redis_cpu / minutes:.2f} s in Redis, "
+                f"with {rate:.1f} commands per second"
             )
 
 
 def count_mgets(client: Client) -> int:
     """Return how many MGET commands Redis has run. The worker loads user records with them."""
     return int(client.info("commandstats").get("cmdstat_mget", {}).get("calls", 0))
+
+
+def count_commands(client: Client) -> int:
+    """Return how many commands clients have sent. Only a script runs ZCOUNT, and only this benchmark sends INFO."""
+    stats = client.info("commandstats")
+    return sum(each["calls"] for name, each in stats.items() if name not in ("cmdstat_zcount", "cmdstat_info"))
 
 
 def is_idle(client: Client) -> bool:

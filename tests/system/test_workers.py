@@ -99,4 +99,4 @@ def test_running_worker_warns_when_the_system_gets_newer_time_zone_rules(store: 
 
 def count_searches(client: redis.Redis) -> int:
     """Return how often the worker has searched for due calendars."""
-    return int(client.info("commandstats").get("cmdstat_zrange", {}).get("calls", 0))
+    return int(client.info("commandstats").get("cmdstat_zcount", {}).get("calls", 0))
