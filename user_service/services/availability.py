@@ -41,7 +41,7 @@ def get_visible_availability(
     Raises:
         HiddenUsers: Some users are hidden, but the caller can list all users, and so knows that they exist.
     """
-    availabilities, unknown = get_availabilities(emails, start, end)
+    availabilities, unknown = get_availabilities(emails, start, end, with_past=True)
     if caller.sees_all:
         return availabilities, unknown
     visible = []
