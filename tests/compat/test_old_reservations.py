@@ -1,0 +1,53 @@
+"""The previous release does not read the history of reservations. Neither a rollback nor the next upgrade loses any."""
+
+import os
+import subprocess
+import sys
+
+import pytest
+import requests
+
+from tests.support.system.releases import PREVIOUS_RELEASE, OldService, run_command, unpack_release
+from tests.support.system.servers import ROOT, Redis, Service
+from user_service.store import keys
+
+ROOM = "room0@example.org"
+PAST_VISITS = ["visit-0", "visit-1", "visit-2", "visit-3"]  # 100 days apart. The last has just ended
+
+
+def get(service, path):
+    response = requests.get(f"{service.url}{path}", params={"start": "2000-01-01"}, timeout=30)
+    response.raise_for_status()
+    return response.json()
+
+
+def list_visits(service):
+    return [item["id"] for item in get(service, "/bookings")["results"]]
+
+
+@pytest.mark.long
+def test_old_bookings_outlast_a_rollback_and_the_next_upgrade(tmp_path):
+    code = unpack_release(PREVIOUS_RELEASE, tmp_path / "old")
+    with (
+        Redis(tmp_path) as redis,
+        redis.client() as client,
+        Service("user-service", REDIS_URL=redis.url) as new,
+        OldService(code, "user-service", REDIS_URL=redis.url) as old,
+    ):
+        env = os.environ | {"DJANGO_SETTINGS_MODULE": "user_service.settings", "REDIS_URL": redis.url}
+        fill = [sys.executable, "-m", "tests.benchmarks.history_data", "1", "1", str(len(PAST_VISITS)), "0"]
+        subprocess.run(fill, cwd=code, env=env, check=True)
+
+        run_command(ROOT, "run_worker", "--once", REDIS_URL=redis.url)
+        assert (list_visits(new), list_visits(old)) == (PAST_VISITS, PAST_VISITS[-1:])
+
+        run_command(code, "run_worker", "--once", REDIS_URL=redis.url)
+        assert list_visits(new) == list_visits(old) == PAST_VISITS
+        requests.delete(f"{old.url}/bookings/visit-0", timeout=30).raise_for_status()
+
+        run_command(ROOT, "run_worker", "--once", REDIS_URL=redis.url)
+        assert list_visits(new) == PAST_VISITS[1:]
+        assert len(get(new, f"/users/{ROOM}/busy")["busy"]) == len(PAST_VISITS[1:])
+
+        requests.delete(f"{old.url}/users/{ROOM}", timeout=30).raise_for_status()
+        assert not client.exists(keys.sync_cache(ROOM))
