@@ -157,3 +157,16 @@ def test_history_is_ignored_for_a_series_that_2_2_has_shortened(book, book_later
     store_like_2_2({COURSE: first})
 
     assert get_reserved_starts([ANN], 0, end + 100_000) == {COURSE: [start]}
+
+
+@pytest.mark.long
+def test_deletion_reaches_more_bookings_than_fit_in_a_batch(book, api_request):
+    for day in range(120):
+        book(f"visit-{day}", after(day), ANN, *([BEN] if day % 2 else []))
+
+    assert api_request("DELETE", f"/users/{ANN}").status_code == 204
+
+    redis = get_redis_connection()
+    stored = [b"".join(redis.hvals(key)) for key in redis.keys(keys.EVENT_PATTERN)]
+    assert len(stored) == 60
+    assert not any(ANN.encode() in fields for fields in stored)
