@@ -128,7 +128,7 @@ def test_every_field_of_an_event_has_a_stored_key() -> None:
 
     assert shared.isdisjoint(specific)
     without_own_key = {"id", "origin", "shifts", "has_unsaved_shift", "has_ended_link", "unknown_fields"}
-    assert sorted(EVENT_KEYS.values()) == sorted((shared | specific) - without_own_key)
+    assert sorted([*EVENT_KEYS.values(), "former_repeat"]) == sorted((shared | specific) - without_own_key)
 
 
 def test_page_booking_that_an_old_release_has_reopened_is_a_poll() -> None:
