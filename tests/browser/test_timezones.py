@@ -195,12 +195,49 @@ def test_time_zone_of_one_search_is_stored_although_the_next_finds_nothing(syste
 
     search.clear()
     search.press_sequentially("Heidelberg")
+    search.clear()
     page.get_by_role("button", name="Continue").click()
 
     page.wait_for_url("**/week/ines@example.org*")
     user = f"{system.users}/users/ines@example.org"
     assert requests.get(user, timeout=30).json()["timezone"] == "Europe/Lisbon"
     requests.delete(user, timeout=30)
+
+
+@pytest.mark.parametrize("browser_zone", ["Europe/Berlin", "America/Toronto", "Europe/London"])
+def test_form_is_not_sent_until_a_time_zone_is_chosen_for_the_search(system, open_page, browser_zone):
+    page = open_page(f"{system.users}/week", timezone_id=browser_zone)
+    zones, search = page.get_by_label("Time zone"), page.get_by_label("Search for a city")
+    page.get_by_label("Email").first.fill("liz@example.org")
+    page.get_by_label("Name").fill("Liz")
+    search.press_sequentially("London")
+    expect(page.get_by_text("London: America/Toronto. Choose one of the matches")).to_be_visible()
+
+    page.get_by_role("button", name="Continue").click()
+    expect(search).to_be_focused()
+    if browser_zone == "Europe/London":
+        zones.focus()  # choosing the selected option again fires no event
+    else:
+        zones.select_option("Europe/London")
+    page.get_by_role("button", name="Continue").click()
+
+    page.wait_for_url("**/week/liz@example.org*")
+    user = f"{system.users}/users/liz@example.org"
+    assert requests.get(user, timeout=30).json()["timezone"] == "Europe/London"
+    requests.delete(user, timeout=30)
+
+
+def test_folded_search_without_a_time_zone_is_shown_when_it_stops_the_form(system, open_page):
+    page = open_page(f"{system.users}/event/new", timezone_id="Europe/Berlin")
+    page.get_by_label(f"{DAY:%A %-d %B}").check()
+    page.get_by_text("Location, time zone and more").click()
+    page.get_by_label("Search for a city").fill("Heidelberg")
+    page.get_by_text("Location, time zone and more").click()
+
+    page.get_by_role("button", name="Create the link").click()
+
+    expect(page.get_by_text("Not in the list.")).to_be_visible()
+    expect(page.get_by_label("Search for a city")).to_be_focused()
 
 
 @pytest.mark.parametrize("tz_name", ["Etc/Unknown", "Europe/Atlantis"])
