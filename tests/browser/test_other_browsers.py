@@ -18,6 +18,7 @@ from tests.support.browsers.browser_drivers import (
     hour,
     link,
     text,
+    week_cell,
 )
 from tests.support.browsers.event_page import DAY, Event
 from tests.support.system.servers import System, eventually
@@ -203,7 +204,7 @@ def test_new_user_paints_a_week_and_finds_a_time(
     cyd.fill(field("Email"), newcomer)
     cyd.fill(field("Name"), "Cyd")
     cyd.click(button("Continue"))
-    assert cyd.drag("//td[@aria-label='Monday 09:00']", "//td[@aria-label='Tuesday 11:00']") == ""
+    assert cyd.drag(week_cell("Monday 09:00"), week_cell("Tuesday 11:00")) == ""
     cyd.click(button("Save"))
     cyd.click(link("Find a time with others"))
     cyd.fill(field("Who must come?"), f"{newcomer}, {bob}")
@@ -217,7 +218,7 @@ def test_week_on_a_shared_tablet_keeps_the_hours_of_its_user(
     open_visitor: OpenBrowser, system: System, ann: str
 ) -> None:
     week = f"{system.users}{ann.replace('/users/', '/week/')}"
-    sunday = "//td[@aria-label='Sunday 10:00']"
+    sunday = week_cell("Sunday 10:00")
     carl = open_visitor(week)
     carl.click(sunday)
     carl.confirm(link("Not Ann?"))

@@ -108,8 +108,11 @@ def date_box(day: date) -> str:
 
 
 def week_cell(name: str) -> str:
-    """Return the XPath of an hour in *My week*."""
-    return f"//td[@aria-label='{name}']"
+    """Return the XPath of an hour in *My week*, such as `Friday 13:00`. An American browser says `Friday 1 PM`."""
+    day, time = name.split()
+    hour = int(time[:2])
+    american = f"{day} {hour % 12 or 12} {'AM' if hour < 12 else 'PM'}"
+    return f"//td[@aria-label='{name}' or @aria-label='{american}']"
 
 
 def text(words: str) -> str:

@@ -389,3 +389,10 @@ def test_browser_remembers_whose_week_it_is(visitor: Client) -> None:
     assert unquote(visitor.get("/week")["Location"]) == "/week/u@exämple.org"
     assert visitor.get("/week?switch").status_code == HTTPStatus.OK
     assert visitor.get("/week").status_code == HTTPStatus.OK
+
+
+@pytest.mark.parametrize(("language", "label"), [("en-US", "1 PM"), ("en-GB", "13:00"), ("de", "13:00")])
+def test_hours_have_the_labels_of_the_other_pages(visitor, ann, language, label):
+    page = visitor.get(ANN, headers={"Accept-Language": language})
+
+    assert re.findall(r'<th scope="row">(.*?)</th>', page.text)[13] == label
