@@ -133,6 +133,54 @@ def test_participant_who_has_declined_is_required_again_when_he_returns(clients)
     assert {person["name"]: person["required"] for person in new("GET", path)["people"]} == {"Ben": True, "Cleo": False}
 
 
+def test_repetition_of_a_former_time_survives(clients):
+    new, old = clients
+    poll = {"title": "Choir", "timezone": "UTC", "weekdays": ["monday"], "start": "09:00", "end": "12:00"}
+    event_id = new("POST", "/events", **poll)["id"]
+    path, page = f"/events/{event_id}", f"{new.url}/event/{event_id}"
+    new("PUT", f"{path}/slot", **SLOT, repeat="weekly", until="2030-01-21")
+    new("DELETE", f"{path}/slot")
+
+    old("PATCH", path, title="Band")
+    assert "every week" in read_text(requests.get(page, timeout=30))
+
+    old("PUT", f"{path}/slot", start="2030-01-07T10:00:00Z", end="2030-01-07T11:00:00Z")
+    old("DELETE", f"{path}/slot")
+    assert "every week" not in read_text(requests.get(page, timeout=30))
+
+
+@pytest.mark.parametrize("is_one_date", [False, True])
+def test_declined_time_survives(clients, env, is_one_date):
+    new, old = clients
+    ben = create_user(new, f"decliner{is_one_date:d}")
+    name, series = new("GET", f"/users/{ben}")["name"], {"repeat": "weekly", "until": "2030-01-21"}
+    new("PUT", f"/users/{ADA}/availability", intervals=[{"day": "monday", "start": "09:00", "end": "17:00"}])
+    hour = 12 + 2 * is_one_date  # Ada has both bookings
+
+    def at(minutes):
+        start = datetime(2030, 1, 7, hour, tzinfo=UTC) + timedelta(minutes=minutes)
+        return {"start": start.isoformat(), "end": (start + timedelta(hours=1)).isoformat(), **series}
+
+    with requests.Session() as browser:
+        browser.headers.update(auth_headers(new.token))
+        form = browser.get(f"{new.url}/event/book", params={"attendees": ben, "timezone": "UTC", **at(0)})
+        page = browser.post(form.url, read_form(form)).url
+        browser.headers.update(auth_headers(run("user_service", "create_token", ben, **env).out.strip()))
+        decline = {"person": name, "miss": "2030-01-07"} if is_one_date else {"remove": name, "sure": "remove"}
+        url = f"{page}/{'absences' if is_one_date else 'people'}"
+        assert browser.post(url, read_form(browser.get(page)) | decline).history
+    path = f"/events/{page.rpartition('/')[2]}"
+    new("PUT", f"{path}/slot", **at(30))
+
+    def is_busy():
+        return bool(new("GET", f"/users/{ben}/busy?start=2030-01-07&end=2030-01-08")["busy"])
+
+    old("PATCH", path, title="Review")
+    assert not is_busy()
+    new("PUT", f"{path}/slot", **at(60))
+    assert is_busy()
+
+
 def test_pushed_appointments_survive(clients, release, env):
     new, old = clients
     eve = create_user(new, "eve")

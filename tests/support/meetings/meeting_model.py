@@ -71,8 +71,10 @@ class Meeting:
     left: frozenset = frozenset()
     unasked: frozenset = frozenset()  # those who have `left` a poll at another time than it has now
     left_at: dict = field(default_factory=dict)  # for each person, the meetings when they last `left`
+    left_time: dict = field(default_factory=dict)  # likewise, the regular time
     unsubscribed: frozenset = frozenset()
     declined: frozenset = field(default=frozenset())  # pairs of a name and a period
+    declined_at: dict = field(default_factory=dict)  # the slot that was declined, for pairs whose date has moved since
 
     def date(self, period, at=None):
         weekday = (at or self.time).weekday
@@ -143,7 +145,7 @@ class Meeting:
         return entries
 
     def reschedule(self, **fields):
-        """Change the schedule. A decline holds while its date overlaps the declined time.
+        """Change the schedule. A decline holds while its date overlaps the declined time, or gains no time.
 
         A move holds while its period is in the series, and has another time. A period that has left stays skipped.
         Someone who has unsubscribed stays declined for a moved date that is canceled.
@@ -157,15 +159,20 @@ class Meeting:
         }
         new = replace(new, skipped=skipped, moved=moved)
         just_moved = {period for period, slot in moved.items() if slot not in self.meetings}
-        declined = {
-            (name, period)
-            for name, old_period in self.declined
-            for period in {old_period} | just_moved
-            if minutes(self.slot(old_period)) & minutes(new.slot(period))
-        }
+        declined, declined_at = set(), dict(self.declined_at)
+        for name, old_period in sorted(self.declined):
+            old_slot = self.slot(old_period)
+            slot = old_slot if name in self.unsubscribed else self.declined_at.get((name, old_period), old_slot)
+            if (name, old_period) not in declined:
+                declined_at[name, old_period] = slot
+            for period in {old_period} | just_moved:
+                time = minutes(new.slot(period))
+                if time & minutes(slot) or time <= minutes(old_slot):
+                    declined.add((name, period))
+                    declined_at[name, period] = slot
         silent = {(name, period) for name, period in self.declined if name in self.unsubscribed}
         canceled = {(name, period) for name, period in silent if period in self.moved and period in skipped}
-        new = replace(new, declined=frozenset(declined | canceled))
+        new = replace(new, declined=frozenset(declined | canceled), declined_at=declined_at)
         return new.end_declines() if self.kind == "poll" else new
 
     def end_declines(self):
@@ -173,6 +180,10 @@ class Meeting:
         time = set().union(*map(minutes, self.meetings))
         ended = {name for name in self.left - self.unasked if not any(minutes(at) & time for at in self.left_at[name])}
         return replace(self, unasked=self.unasked | ended)
+
+    def save(self):
+        """Complete a change. Only someone who is still out of a date keeps the time that they declined."""
+        return replace(self, declined_at={pair: at for pair, at in self.declined_at.items() if pair in self.declined})
 
     def cancel(self):
         return self.reschedule(skipped=frozenset(PERIODS))
@@ -187,25 +198,34 @@ class Meeting:
         return replace(self, declined=self.declined | {(name, period) for name in names})
 
     def move(self, at):
-        """Move the series. If no regular date overlaps its old time, a booking invites those who have `left` again."""
+        """Move the series. A booking that gains time invites those again who have `left` at a time that it avoids."""
         new = self.reschedule(time=at)
-        if any(minutes(self.slot(period, self.time)) & minutes(new.slot(period)) for period in new.regular):
-            return new
+
+        def overlaps(other):
+            return any(minutes(self.slot(period, other)) & minutes(new.slot(period)) for period in new.regular)
+
         silent = {name for name in self.invited & self.unsubscribed if not self.attended(name)}
+        leaving = set() if overlaps(self.time) else silent - self.left
+        for name in leaving:
+            new = new.decline(name)
+        if self.kind == "poll":
+            return replace(new, unasked=new.unasked | leaving)
+        if not set().union(*map(minutes, new.meetings)).difference(*map(minutes, self.meetings)):
+            return new
+        returning = {name for name in self.left - self.unsubscribed if not overlaps(self.left_time[name])}
         for period in new.periods:
             if new.slot(period) in self.moved.values():  # it keeps the time that they declined
-                new = new.decline_date(period, self.left - silent)
-        if self.kind == "poll":
-            return replace(new, left=self.left | silent, unasked=new.unasked | (silent - self.left))
-        return replace(new, left=frozenset(silent))
+                new = new.decline_date(period, returning)
+        return replace(new, left=new.left - returning)
 
     def decline(self, name):
-        return replace(self, left=self.left | {name}, left_at=self.left_at | {name: self.meetings})
+        history = {"left_at": self.left_at | {name: self.meetings}, "left_time": self.left_time | {name: self.time}}
+        return replace(self, left=self.left | {name}, **history)
 
     def add(self, name):
         declined = frozenset(pair for pair in self.declined if pair[0] != name)
         absent = {"left": self.left - {name}, "unasked": self.unasked - {name}}
-        return replace(self, invited=self.invited | {name}, declined=declined, **absent)
+        return replace(self, invited=self.invited | {name}, declined=declined, **absent).save()
 
     def remove(self, name):
         return replace(self.add(name), invited=self.invited - {name}, unsubscribed=self.unsubscribed - {name})
@@ -233,7 +253,7 @@ class Meeting:
             if name == self.organizer or (has_no_date_left and not stays_away):
                 return None
             if has_no_date_left and name in self.left:
-                new = new.decline(name)
+                new = replace(new, left=new.left | {name})  # with the time that they declined
             else:
                 new = replace(new, declined=new.declined | {(name, period) for period in busy})
         return new

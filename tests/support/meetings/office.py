@@ -160,7 +160,10 @@ class Office:
         """Type a time on the page that moves one date of a series. Return the last response."""
         url, (start, end) = f"{path}/reschedule?date={day}", slot
         fields = {"begin": f"{local(start):%Y-%m-%dT%H:%M}", "duration": end - start}
-        return self._insist(url, fields, self.organize(url, **fields), without_blockers=without_blockers)
+        response = self.organize(url, **fields)
+        if response.status_code == 200:
+            return self.confirm(url, response)
+        return self._insist(url, fields, response, without_blockers=without_blockers)
 
     def _insist(self, url, fields, response, *, without_blockers):
         """Press *Move without* if the page offers it, and if `without_blockers`."""

@@ -13,10 +13,11 @@ After each step, these invariants hold:
    is left out of all dates gets one email. Someone who has unsubscribed gets none.
 6. All of this holds after `change_email`. After `delete_user`, no export, page or Redis key names the user.
 7. Whatever is done to a series is done to its moved dates. Each of them is a calendar entry of its own.
-8. No key takes marks from their owner.
+8. No key takes marks from their owner, and neither does a correction of a week, even with ACCESS=open.
 9. The poll's page says that its time was canceled, or which time it had before.
 
-In the poll, Ben uses his week. Cleo has marked all hours but one, which overrules her calendars but not her meetings.
+In the poll, Cleo has marked all hours but one, which overrules her calendars but not her meetings. Ben uses his week,
+until he corrects it to the same marks.
 The guest Dan has marked all hours. Reopening takes a declined time out of these marks.
 Either the poll needs both users, or a quorum of one. A user is left out of the dates of which it reserves nothing.
 
@@ -30,7 +31,7 @@ from itertools import combinations
 
 import django_redis
 import pytest
-from django.test import Client
+from django.test import Client, override_settings
 from hypothesis import settings
 from hypothesis import strategies as st
 from hypothesis.stateful import RuleBasedStateMachine, initialize, precondition, rule, run_state_machine_as_test
@@ -51,7 +52,7 @@ from tests.support.meetings.meeting_model import (
     times,
 )
 from tests.support.meetings.office import GUEST, USERS, local
-from tests.support.pages.page_polls import read_text
+from tests.support.pages.page_polls import open_browser, read_text, save
 from tests.support.store.redis_data import find_keys_containing
 from tests.support.system import commands
 
@@ -62,10 +63,6 @@ kinds_with_pages = st.sampled_from(["page", "page", "poll"])
 
 UNMARKED = "monday.10"
 MARKED = sorted({f"{day}.{hour:02}" for day in ("monday", "tuesday") for hour in range(8, 15)} - {UNMARKED})
-
-
-def has_marked_hours(kind, name):
-    return kind == "poll" and name in ("Cleo", GUEST)
 
 
 def to_quarter(minute):
@@ -142,11 +139,14 @@ class MeetingMachine(RuleBasedStateMachine):
         self.move_date(moved_period, destination, insists=True)
         self.move(kind, at, insists=False)
 
+    def has_marked_hours(self, kind, name):
+        return kind == "poll" and name in self.unmarked
+
     def has_unmarked_time(self, name, time):
         return not self.unmarked[name].isdisjoint(map(to_quarter, time))
 
     def is_unmarked(self, kind, name, slot):
-        return has_marked_hours(kind, name) and to_quarters([slot]) <= self.unmarked[name]
+        return self.has_marked_hours(kind, name) and to_quarters([slot]) <= self.unmarked[name]
 
     def get_left_out(self, name):
         """Return the upcoming meetings of the poll that someone has not declined, and that take place without them."""
@@ -182,7 +182,7 @@ class MeetingMachine(RuleBasedStateMachine):
     def build(self, kind, repeat, at, invited, buffer=0):
         def is_busy(name, time, buffer_time):
             others = self.get_other_meetings(kind, name) if name in self.users else set()
-            if has_marked_hours(kind, name):
+            if self.has_marked_hours(kind, name):
                 return self.has_unmarked_time(name, time) or bool(others & time)
             appointments = self.sick[name] | others
             return bool(appointments & (time | buffer_time) or set().union(*self.blocked[name].values()) & time)
@@ -356,8 +356,8 @@ class MeetingMachine(RuleBasedStateMachine):
         self.expect(kind, old.cancel())
         del self.meetings[kind]
 
-    @rule(repeat=repeats, at=times, insists=st.booleans())
-    def reopen_and_schedule_the_poll(self, repeat, at, insists):
+    @rule(repeat=repeats, at=times, insists=st.booleans(), corrects_week=st.booleans())
+    def reopen_and_schedule_the_poll(self, repeat, at, insists, *, corrects_week=False):
         old = self.meetings["poll"]
         new = self.build("poll", repeat, at, old.invited)
         if not (old.upcoming and new.upcoming):
@@ -367,9 +367,19 @@ class MeetingMachine(RuleBasedStateMachine):
         for name in old.left & self.unmarked.keys():
             self.unmarked[name] |= self.declined_quarters[name]
         weeks = old.left - self.unmarked.keys()
+        if corrects_week and "Ben" not in weeks | self.unmarked.keys():
+            self.correct_week()
         new = replace(new, unsubscribed=old.unsubscribed, left=weeks, unasked=weeks)
         if not self.put_slot(self.meetings["poll"], new, insists=insists):
             self.put_slot(self.meetings["poll"], new, insists=True)
+
+    def correct_week(self):
+        """Ben unmarks one cell while nobody logs in."""
+        path = f"{self.paths['poll'].replace('event', 'events')}/people/Ben/key"
+        with override_settings(IS_OPEN=True):
+            browser = open_browser(self.office.call("POST", path, token=self.office.poll_key).json()["key"])
+            save(browser, self.paths["poll"], free=MARKED)
+        self.unmarked["Ben"] = {(UNMARKED, quarter) for quarter in range(4)}
 
     def change_schedule(self, old, new, *, insists):
         if old.kind == "api":
@@ -472,12 +482,13 @@ class MeetingMachine(RuleBasedStateMachine):
             assert response.status_code == (409 if is_rejected else 200), response.text
             self.expect_poll(old, None if is_rejected else old, is_forced=False, named=[name])
 
-    @rule(name=st.sampled_from(["Ben", "Cleo"]))
-    def ask_for_a_new_link(self, name):
+    @rule(name=st.sampled_from(["Ben", "Cleo"]), is_open=st.booleans())
+    def ask_for_a_new_link(self, name, *, is_open=False):
         if name in self.users - self.meetings["poll"].left:
             path = f"{self.paths['poll'].replace('event', 'events')}/people/{name}/key"
-            response = self.office.api_request("POST", path, self.office.poll_key)
-            assert response.status_code == (403 if has_marked_hours("poll", name) else 200)
+            with override_settings(IS_OPEN=is_open):
+                response = self.office.api_request("POST", path, self.office.poll_key)
+            assert response.status_code == (403 if self.has_marked_hours("poll", name) and not is_open else 200)
             self.check([])
 
     def force(self, model, conflicts):
@@ -493,7 +504,7 @@ class MeetingMachine(RuleBasedStateMachine):
 
     def as_undo(self, model, name):
         """Someone who undoes a decline has no need of their marks: only their other meetings are conflicts."""
-        if not has_marked_hours(model.kind, name):
+        if not self.has_marked_hours(model.kind, name):
             return model
         return replace(model, is_busy=lambda name, time, _buffer: bool(self.get_other_meetings("poll", name) & time))
 
@@ -531,7 +542,7 @@ class MeetingMachine(RuleBasedStateMachine):
         self.expect("poll", model, before=before)
 
     def mark(self, name, slots):
-        if has_marked_hours("poll", name):
+        if self.has_marked_hours("poll", name):
             self.unmarked[name] -= to_quarters(slots)
 
     @rule(kind=kinds_with_pages, name=attendees, period=periods)
@@ -598,7 +609,9 @@ class MeetingMachine(RuleBasedStateMachine):
         assert commands.call("delete_user", self.office.emails["Cleo"], "--yes").code == 0
         self.users.remove("Cleo")
         reported = [
-            "Ann" for model in self.meetings.values() if model.upcoming and "Cleo" in model.invited - model.left
+            "Ann"
+            for kind, model in self.meetings.items()
+            if kind != "api" and model.upcoming and "Cleo" in model.invited - model.left
         ]
         self.meetings = {kind: model.remove("Cleo") for kind, model in self.meetings.items()}
         self.check(reported)
@@ -638,7 +651,7 @@ class MeetingMachine(RuleBasedStateMachine):
             self.unreserved[name] &= set().union(*map(minutes, new.slots(name)))
         if kind == "poll" and kind in self.meetings:
             self.record_history(self.meetings[kind], new)
-        self.meetings[kind], self.titles[kind] = new, title or self.titles[kind]
+        self.meetings[kind], self.titles[kind] = new.save(), title or self.titles[kind]
         recipients = Counter()
         for name, old_entries in before.items():
             entries = self.get_entries(kind, name)
@@ -876,3 +889,36 @@ def test_user_who_keeps_only_past_dates_is_told_each_new_time(open_office):
         machine.move("poll", at, insists=False)
         assert machine.get_left_out("Ben")
     machine.rename("poll")
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("repeat", [None, "weekly"])
+def test_invariants_hold_while_small_moves_leave_a_declined_time(open_office, repeat):
+    machine = MeetingMachine(open_office)
+    machine.book_in_browser(repeat, FIRST_TIME, 0)
+    machine.decline_or_undo("page", "Cleo")
+    machine.decline_or_accept_date("page", "Ben", 0)
+    for name in ("Ben", "Cleo"):
+        machine.block_hours(name, "page", 0, Time(0, 180, 60))
+
+    for offset in (15, 180, 15, 60):
+        machine.move("page", Time(0, offset, 60), insists=True)
+
+    assert machine.meetings["page"].is_expected("Cleo", 0)
+
+
+@pytest.mark.long
+def test_invariants_hold_for_a_corrected_week_and_a_deleted_owner(open_office):
+    machine = MeetingMachine(open_office)
+    machine.correct_week()
+    poll = machine.build("poll", "weekly", Time(1, 0, 60), {"Ben", "Cleo", GUEST})
+    machine.office.put_slot(machine.paths["poll"], poll)
+    machine.expect("poll", poll)
+
+    for name in ("Ben", "Cleo"):
+        machine.ask_for_a_new_link(name, is_open=True)
+    machine.book_with_api(None, Time(1, 0, 60), 0)
+    machine.delete_user()
+    machine.move("poll", Time(1, 180, 60), insists=False)
+
+    assert list(machine.meetings) == ["poll"]

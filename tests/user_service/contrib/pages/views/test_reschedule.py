@@ -155,7 +155,7 @@ def test_attendee_who_declined_is_invited_to_a_time_at_which_they_are_free(
     decline_as_ben(path)
     receive_emails()
 
-    assert reschedule(organizer, path, "2030-01-08T10:00").status_code == 302
+    assert confirm(organizer, path, reschedule(organizer, path, "2030-01-08T10:00")).status_code == 302
     assert sorted(message["To"] for message, _ in receive_emails()) == [ANN, CLEO]
 
     page = open_suggestion(organizer, path, **at(9, 10))
