@@ -235,7 +235,7 @@ def test_canceled_time_is_reported_with_a_way_to_the_grid(open_page, poll):
         page.evaluate(SWITCH_TAB)
         expect(canceled).to_be_visible(visible=not is_scheduled)
 
-    page.get_by_role("button", name="Show the new hours").click()
+    page.get_by_role("button", name="Mark when you’re free").click()
     expect(hour_cell(page, "10:00")).to_be_visible()
 
 

@@ -20,6 +20,7 @@ pytestmark = pytest.mark.quick
 
 BENS_ADDRESS, SUBJECT = "ben@example.org", "Scheduled without you: Lunch"
 WITHOUT = "This meeting takes place without you on 7 Jan. I can come"
+UNCONFIRMED = "Hasn’t confirmed this time"
 LATER = at("11:00", "12:00")
 
 both_answers = pytest.mark.parametrize("answer", ["marks", "week"])
@@ -101,7 +102,9 @@ def test_pages_show_her_as_left_out(poll, phone):
 
     assert WITHOUT in read_text(page)
     assert not re.search("declined|after all|Add to my", read_text(page), re.IGNORECASE)
-    assert ("Dora Can’t come" in organizers, "Declined" in organizers) == (True, False)
+    assert (f"Dora {UNCONFIRMED}" in organizers, "Declined" in organizers) == (True, False)
+    assert f"Dora (you) {UNCONFIRMED}" in read_text(page)
+    assert UNCONFIRMED in read_text(phone.get("/start"))
     assert "Dora" not in read_text(open_browser().get(poll.path))
     press(phone, page, "I can come")
     assert get_reserved(poll) == ["07 11:00-12:00"]
@@ -310,7 +313,7 @@ def test_week_stays_out_of_a_reopened_poll_and_she_is_told_its_next_time(api_req
 
     assert "Dora" not in api_request("POST", "/events/query", None, {"event": poll.id, **LATER}).text
     for browser in (phone, open_browser(poll.key)):
-        assert "Can’t come" not in read_text(browser.get(poll.path))
+        assert UNCONFIRMED not in read_text(browser.get(poll.path))
     assert take_emails() == []
 
     poll.schedule(**LATER)

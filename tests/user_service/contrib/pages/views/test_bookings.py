@@ -502,3 +502,15 @@ def test_only_the_organizer_sees_the_emails_of_namesakes(
         api_request("GET", f"{path.replace('event', 'events')}/people/Alex Kim (2)", None, key).json()["email"] == CLEO
     )
     assert not [email for email in attendees if email in guest.get(path).text]
+
+
+def test_confirmations_give_the_emails_of_namesakes(organizer, attendees, api_request):
+    for email in (BEN, CLEO):
+        api_request("PATCH", f"/users/{email}", {"name": "Alex Kim"})
+    pages = [organizer.get(booking_url(attendees))]
+    later = {"start": "2030-01-07T11:00:00+01:00", "end": "2030-01-07T12:00:00+01:00"}
+
+    pages.append(organizer.get(f"{book(organizer, attendees)}/reschedule", later))
+
+    for page in pages:
+        assert re.findall(r"<bdi>([^<]*)</bdi>: (\S+@[\w.]+)", page.text) == [("Alex Kim", BEN), ("Alex Kim (2)", CLEO)]

@@ -276,12 +276,24 @@ def test_invalid_time_is_rejected(organizer: Client) -> None:
     for begin, message in [
         ("", "Choose a day and a time."),
         ("2206-01-01T12:00", "Choose a day and a time."),
-        ("2020-01-01T12:00", "This time has passed."),
     ]:
         rejected = organizer.post(f"{path}/slot", read_form(organizer.get(path)) | {"begin": begin, "timezone": "UTC"})
         assert rejected.status_code == 400
         assert f">{message}<" in rejected.content.decode()
     assert organizer.get(f"{path}/slot")["Location"] == path  # the target of a form, opened directly
+
+
+def test_past_time_is_an_error_at_its_field(organizer: Client) -> None:
+    path = create(organizer)
+    save(organizer, path, "Ann", f"{DAY}.09")
+    typed = read_form(organizer.get(path)) | {"begin": "2020-01-01T12:00", "timezone": "UTC"}
+
+    page = organizer.post(f"{path}/slot", typed, follow=True)
+
+    field = page.text.partition('<details id="another"')[2].partition("</details>")[0]
+    assert "This time has passed." in field
+    assert 'value="2020-01-01T' in field
+    assert "This time has passed." not in organizer.get(path).text
 
 
 @pytest.mark.quick

@@ -64,3 +64,14 @@ def test_worker_adds_the_answers_that_an_earlier_release_has_stored(list_titles)
     repair_started.send(None, should_continue=lambda: True)
 
     assert list_titles("/start") == ["Lunch", "<b>Retro", "Party"]
+
+
+def test_sharing_setting_lists_a_declined_poll_while_his_marks_can_return(polls, bob, list_titles):
+    for poll in polls[:2]:
+        poll.schedule_anyway()
+        open_browser(token=bob).post(f"{poll.path}/people", {"remove": "Bob", "sure": "remove"})
+    assert list_titles(WEEK_PAGE) == ["Lunch", "Party"]  # a week never returns
+
+    polls[0].decline("Bob", bob)  # the API deletes the answer
+
+    assert list_titles(WEEK_PAGE) == ["Party"]

@@ -16,6 +16,7 @@ from tests.support.access.tokens import ANN, BOB, ROOT, APIRequest
 from tests.support.api.stub_server import closed_port
 from tests.support.meetings.events import LUNCH
 from tests.support.pages.login import log_in, submit_form, throttle, unreachable_redis
+from tests.support.pages.page_polls import save
 from tests.support.system.servers import Service
 from user_service.access.services.tokens import issue_token, start_session
 from user_service.contrib.openid import services
@@ -150,7 +151,7 @@ def test_events_that_a_login_has_opened_are_listed_only_for_that_login(api_reque
         page = browser.get("/start").text
         return [title for title in ("Choir", "Therapy") if title in page]
 
-    browser.get(guests)
+    save(browser, guests, name="Gus")
     submit_form(browser, "/login", token=ann)
     browser.get(anns)
     assert list_titles() == ["Therapy"]

@@ -123,3 +123,16 @@ def test_organizer_in_the_browser_of_a_user_marks_no_hours_for_her(poll, bob, ta
     assert poll.stored.event.slot != slot
     assert poll.stored.get_participant("Bob").marks.hours == hours
     assert "You attend at the new time too" not in read_text(page)
+
+
+@pytest.mark.quick
+def test_only_her_login_sees_that_the_poll_overlaps_her_meeting(poll, browser, bob, book):
+    overlap = "This meeting overlaps another of your meetings on 7 Jan. You can choose another time."
+    poll.schedule(repeat="weekly", until="2030-01-21")
+    assert "overlaps" not in read_text(browser.get(poll.path))
+
+    assert book() == 201
+
+    assert overlap in read_text(browser.get(poll.path, headers={"Accept-Language": "en-GB"}))
+    for other in (open_browser(poll.key), open_browser(poll.key, token=bob), open_browser(BEN)):
+        assert "overlaps" not in read_text(other.get(poll.path))
