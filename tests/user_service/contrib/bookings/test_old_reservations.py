@@ -170,3 +170,15 @@ def test_deletion_reaches_more_bookings_than_fit_in_a_batch(book, api_request):
     stored = [b"".join(redis.hvals(key)) for key in redis.keys(keys.EVENT_PATTERN)]
     assert len(stored) == 60
     assert not any(ANN.encode() in fields for fields in stored)
+
+
+def test_earlier_part_takes_over_the_old_reservations_of_its_series(book, book_later, api_request):
+    book("course", hour(12), ANN, **WEEKLY)
+    book_later(60)
+
+    [part] = book("course", hour(12), BEN, **WEEKLY).json()["earlier_parts"]
+
+    part_id = derive_booking_event_id(part)
+    assert (count(part_id), count(COURSE), count(COURSE, BEN)) == ((4, 5), (0, 0), (8, 0))
+    assert api_request("DELETE", f"/bookings/{part}").status_code == 204
+    assert count(part_id) == (0, 0)
