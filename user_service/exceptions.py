@@ -147,6 +147,10 @@ class RedisRejected(ServiceUnavailable):
         self.page_message = page_message
 
 
+class UnknownRedisReply(ServiceUnavailable):
+    """Redis, or the proxy of a provider, has replied with an error that is not known. Only the log shows it."""
+
+
 class UnknownRedisDatabase(ServiceUnavailable):
     """The Redis URL names a database that the server lacks."""
 

@@ -17,7 +17,7 @@ QUOTA_ERROR = "the write quota of node-7.internal is used up"
 
 @contextmanager
 def provider(redis, rejected_command):
-    """Yield the URL of a proxy that passes everything to Redis but one command."""
+    """Yield the URL of a proxy that passes everything to Redis but one command, also as the argument of a script."""
 
     class Handler(BaseRequestHandler):
         def handle(self):
@@ -27,7 +27,7 @@ def provider(redis, rejected_command):
                     (source, *_), _, _ = select.select(peers, [], [])
                     if not (data := source.recv(1 << 16)):
                         return
-                    if source is self.request and data.split(b"\r\n")[2:3] == [rejected_command]:
+                    if source is self.request and rejected_command in data.split(b"\r\n"):
                         source.sendall(f"-ERR {QUOTA_ERROR}\r\n".encode())
                     else:
                         peers[source].sendall(data)
@@ -51,6 +51,18 @@ def test_reads_work_and_the_log_has_the_reply_if_the_mark_cannot_be_written(tmp_
 
             assert response.status_code == 200, response.text
             assert f"Redis replied: {QUOTA_ERROR}" in users.log
+
+
+def test_health_warns_if_only_writes_are_rejected(tmp_path):
+    with (
+        Redis(tmp_path) as redis,
+        provider(redis, b"SET") as url,
+        Service("user-service", REDIS_URL=url, WEB_CONCURRENCY="1") as users,
+    ):
+        response = requests.get(f"{users.url}/health", timeout=TIMEOUT_SECONDS)
+
+        assert (response.status_code, "internal" in response.text) == (200, False)
+        assert [each["code"] for each in response.json()["dependencies"]["redis"]["warnings"]] == ["redis-read-only"]
 
 
 def test_unknown_reply_is_in_the_log_but_not_in_the_response(tmp_path):
