@@ -113,14 +113,14 @@ def test_another_account_does_not_inherit_the_selection(client, server, field):
     assert busy(client) == busy_in("own", "team", "sport")
 
 
-def test_selection_that_is_gone_is_not_kept(client, server):
+def test_selection_is_kept_while_the_server_shows_none_of_it(client, server):
     put(client, WORK, server.build_account("gone"))
     sync_due()
 
     put(client, WORK, server.build_account())
     sync_due()
 
-    assert busy(client) == busy_in("own", "team", "sport")
+    assert "shows none of the chosen calendars" in client.get(WORK).text
 
 
 def test_account_can_be_sent_again_after_its_key_was_lost(client, server, settings):

@@ -245,8 +245,7 @@ class CaldavForm(RemoteCalendarForm):
     password = PasswordField(label=gettext_lazy("Password"))
 
     def add_calendar(self, email: str) -> None:
-        if selection := get_selection_to_keep(email, self.cleaned_data["name"], self.credentials):
-            self.credentials["calendars"] = selection
+        self.credentials["calendars"] = get_selection_to_keep(email, self.cleaned_data["name"], self.credentials)
         super().add_calendar(email)
 
 
