@@ -187,7 +187,8 @@ def test_attendee_who_declined_and_no_longer_shares_is_not_invited_again(ann: st
 
     form = read_form(organizer.get(f"{path}/reschedule?manual")) | {"begin": "2030-01-07T10:30"}
 
-    assert organizer.post(f"{path}/reschedule", form).status_code == 302
+    confirmation = organizer.post(f"{path}/reschedule", form)
+    assert organizer.post(f"{path}/reschedule", read_form(confirmation)).status_code == 302
     assert get_participant_names(organizer, path) == ["Ann"]
 
 
