@@ -94,6 +94,17 @@ def test_health_includes_the_response_time_of_redis(service: Service) -> None:
     assert milliseconds > 0
 
 
+def test_health_warns_if_the_rate_limit_may_not_read_the_time(service: Service, redis: Redis) -> None:
+    with redis.client() as client:
+        client.execute_command("ACL", "SETUSER", USER, "-time")
+        try:
+            warnings = health(service).json()["warnings"]
+        finally:
+            client.execute_command("ACL", "SETUSER", USER, "+time")
+
+    assert [warning["code"] for warning in warnings] == ["redis-rights"]
+
+
 def test_without_redis_the_service_is_unhealthy_but_alive(service: Service, redis: Redis) -> None:
     redis.stop(signal.SIGKILL)
 

@@ -260,6 +260,7 @@ def test_no_rule_changes_the_offset_within_a_day_of_the_last_change() -> None:
         (["Europe/London", "UTC"], None),
         (["Etc/GMT+1", "Etc/GMT-1"], None),
         (["Asia/Calcutta", "Asia/Kolkata", "UTC"], None),
+        (["Europe/Berlin", "Europe/Berlin", "Europe/Vienna", "Europe/Vienna", "Asia/Tokyo"], None),
     ],
 )
 def test_names_share_a_time_zone_if_their_clocks_agree_from_now_on(names, shared):

@@ -5,6 +5,7 @@ from typing import Any
 import pytest
 from hypothesis import assume, given
 
+from common.domain.group import Segment
 from suggestion_service.domain.selection import best_partial_matches
 from suggestion_service.models import Criteria
 from tests.support.scheduling.queries import FUTURE_WEEK, SendQuery, summarize_alternatives
@@ -98,6 +99,13 @@ def test_an_alternative_is_the_first_suggestion_without_those_who_are_missing(si
         others = meeting.present & required
         enough = [segment for segment in segments if segment.present & others == others]
         assert list_candidates(enough, required=others, quorum=others.bit_count(), duration=20, step=10)[0] == meeting
+
+
+def test_only_a_superset_of_the_missing_attendees_is_skipped() -> None:
+    missing = (0b00011, 0b00110, 0b01011)
+    meetings = [Segment(60 * hour, 60 * hour + 60, 0b11111 & ~absent) for hour, absent in enumerate(missing)]
+
+    assert best_partial_matches(meetings, Criteria(), 0b11111, limit=3) == meetings[:2]
 
 
 def test_an_alternative_has_at_least_half_of_the_attendees(store_user: StoreUser, suggest: SendQuery) -> None:

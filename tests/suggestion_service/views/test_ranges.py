@@ -113,6 +113,15 @@ def test_a_range_ends_where_fewer_attendees_prefer_it() -> None:
     ]
 
 
+@pytest.mark.parametrize(("present", "is_offered"), [(0b0011, False), (0b1001, True)])
+def test_overlapping_meeting_is_offered_if_it_has_another_attendee(present: int, is_offered: bool) -> None:
+    better, overlapping = Segment(0, HOUR, 0b0111), Segment(30, HOUR + 30, present)
+
+    ranges = select_ranges([better, overlapping], Criteria(prefer="best", limit=5), UTC)
+
+    assert ranges == ([better, overlapping] if is_offered else [better])
+
+
 def test_meetings_that_overlap_a_better_range_are_omitted(store_user: StoreUser, suggest: SendQuery) -> None:
     two = [store_user("ann", "monday 17-22:30"), store_user("bob", "monday 19-22")]
 

@@ -8,6 +8,8 @@ from tests.support.access.tokens import ANN, BOB, ROOT, APIRequest, CreateToken,
 from tests.support.api.problems import assert_problem, get_field_errors
 from tests.support.system.servers import Service
 from user_service.access.models import Scope
+from user_service.models import Sharing
+from user_service.store import users as user_store
 
 UNKNOWN = "nob@example.org"  # not stored
 LOOK_UP = f"/users/availability?email={BOB}"
@@ -45,6 +47,14 @@ def test_next_owner_of_an_email_inherits_no_sharing(
     assert api_request("GET", f"/users/{BOB}/sharing", bob).json()["people"] == [later]
     share(api_request, bob, BOB, "list", ANN, later)
     assert can_see_bob(api_request, create_token(ANN))
+
+
+def test_entry_that_a_deletion_has_missed_does_not_admit_the_next_owner(
+    ann: str, bob: str, api_request: APIRequest
+) -> None:
+    user_store.update(BOB, lambda user: {"sharing": Sharing("list", (ANN,), {ANN: "id of a deleted user"})})
+
+    assert not can_see_bob(api_request, ann)
 
 
 def test_by_default_everyone_with_a_token_sees_a_user(ann: str, bob: str, api_request: APIRequest) -> None:

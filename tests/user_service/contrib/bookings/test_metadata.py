@@ -5,6 +5,7 @@ import pytest
 from tests.support.api.problems import assert_problem
 from tests.support.meetings.events import ANN, BEN, FIRST, SEMINAR, hour
 from tests.support.system.commands import call
+from user_service.store import users
 
 ROLES = {"examiner": ANN, "supervisor": BEN, "note": " <b>Prüfung</b>\n", "empty": ""}
 
@@ -25,6 +26,15 @@ def test_replaced_date_starts_with_the_metadata_of_its_series(book):
     book("seminar", FIRST, **SEMINAR, metadata=ROLES)
 
     assert book("moved", hour(9), booking="seminar", replaces="2030-03-11").json()["metadata"] == ROLES
+
+
+def test_reused_id_inherits_no_metadata(book):
+    book("one", hour(9), ANN, metadata=ROLES)
+    users.delete(ANN)  # the booking stays stored until the deletion's scan reaches it
+
+    reused = book("one", hour(9), BEN)
+
+    assert (reused.status_code, "metadata" in reused.json()) == (201, False)
 
 
 def test_only_bookings_return_metadata(api_request, book):
