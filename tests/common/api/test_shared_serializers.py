@@ -45,7 +45,8 @@ def find_state(source: str) -> Iterator[str]:
 
 
 def read_sources() -> Iterator[str]:
-    return (file.read_text() for package in PACKAGES for file in (ROOT / package).rglob("*.py"))
+    sources = (file.read_text() for package in PACKAGES for file in (ROOT / package).rglob("*.py"))
+    return (source for source in sources if "Serializer" in source or "Field" in source)
 
 
 def test_no_serializer_or_field_keeps_state() -> None:

@@ -11,12 +11,14 @@ The `conftest.py` of each package with tokens imports them. They replace those o
 import os
 from collections.abc import Callable, Iterator
 from typing import Any
+from urllib.parse import urlsplit
 
 import orjson
 import pytest
 from rest_framework.test import APIClient
 
 from common.api import authentication
+from tests.support.access.services import token_services
 from tests.support.access.tokens import ANN, BOB, ROOT, APIRequest, CreateToken
 from tests.support.api.contract import CheckedClient
 from tests.support.config.service_settings import use_service_settings
@@ -26,6 +28,8 @@ from user_service.access.models import DEFAULT_SCOPES, Scope
 from user_service.access.services.tokens import issue_token
 from user_service.serializers.users import UserCreateSerializer
 from user_service.store import users
+
+ONE_WORKER = {"WEB_CONCURRENCY": "1"}  # for the services without a store, because each worker fills its own caches
 
 
 @pytest.fixture(scope="package", autouse=True)
@@ -119,21 +123,22 @@ def scenarios(saved_scenarios: dict[Any, Any], settings: Any, time_machine: Any)
     return Scenarios(saved_scenarios, settings, time_machine)
 
 
+@pytest.fixture(scope="package", name="users")
+def user_service_with_tokens(service_settings: None) -> Service:
+    return token_services.get_or_start("user-service", urlsplit(os.environ["USER_SERVICE_URL"]).port)
+
+
 @pytest.fixture(scope="package")
-def availability(users: Service) -> Iterator[Service]:
+def availability(users: Service) -> Service:
     """availability-service, which calls `users`."""
-    public = {"USER_SERVICE_PUBLIC_URL": users.url}
-    with Service(
-        "availability-service", int(os.environ["AVAILABILITY_SERVICE_URL"].rpartition(":")[2]), **public
-    ) as service:
-        yield service
+    port = urlsplit(os.environ["AVAILABILITY_SERVICE_URL"]).port
+    return token_services.get_or_start("availability-service", port, USER_SERVICE_PUBLIC_URL=users.url, **ONE_WORKER)
 
 
 @pytest.fixture(scope="package")
-def suggestions(users: Service, availability: Service) -> Iterator[Service]:
+def suggestions(users: Service, availability: Service) -> Service:
     """suggestion-service, which calls `availability`."""
-    with Service("suggestion-service", USER_SERVICE_PUBLIC_URL=users.url) as service:
-        yield service
+    return token_services.get_or_start("suggestion-service", USER_SERVICE_PUBLIC_URL=users.url, **ONE_WORKER)
 
 
 @pytest.fixture(scope="package")

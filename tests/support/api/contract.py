@@ -63,7 +63,8 @@ def omit_read_only_fields(response: Any, body: dict[str, Any]) -> dict[str, Any]
 
 def _get_path(response: Any) -> str:
     """Return the route as the document writes it."""
-    return "/" + re.sub(r"<(\w+:)?(\w+)>", r"{\2}", response.resolver_match.route) if response.resolver_match else ""
+    match = response.wsgi_request.resolver_match or response.resolver_match  # the second resolves the path again
+    return "/" + re.sub(r"<(\w+:)?(\w+)>", r"{\2}", match.route) if match else ""
 
 
 @functools.cache

@@ -1,10 +1,10 @@
 """Count the requests that this process sends to Redis."""
 
-import re
-
-from common.monitoring.metrics import render_metrics
+from common.monitoring.metrics import _downstream_seconds
 
 
 def count_round_trips() -> int:
-    [count] = re.findall(r'w2meet_downstream_seconds_count{service="redis"} (\S+)', render_metrics().decode())
-    return int(float(count))
+    """Read only this metric, because rendering those of all routes takes longer than most tests."""
+    [metric] = _downstream_seconds.collect()
+    counts = {sample.labels["service"]: sample.value for sample in metric.samples if sample.name.endswith("_count")}
+    return int(counts["redis"])

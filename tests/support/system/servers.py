@@ -15,7 +15,7 @@ from contextlib import ExitStack
 from itertools import chain
 from pathlib import Path
 from typing import Self
-from urllib.parse import quote
+from urllib.parse import quote, urlsplit
 
 import redis
 import requests
@@ -207,6 +207,9 @@ class Service(Server):
 
     def ready(self) -> bool:
         """Return whether the process responds."""
+        with socket.socket() as probe:  # while it is starting, this is much cheaper than a request
+            if probe.connect_ex((HOST, urlsplit(self.url).port)):
+                return False
         try:
             return requests.get(f"{self.url}/health/live", timeout=30).status_code == 200
         except requests.RequestException:
