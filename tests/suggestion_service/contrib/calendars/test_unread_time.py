@@ -17,23 +17,25 @@ from tests.support.calendars.calendar_api import calendar
 from tests.support.pages.find_page import page_text
 from tests.support.scheduling.properties import min_examples
 from tests.support.system.commands import call, run
-from tests.support.users.factories import ALWAYS, email
+from tests.support.users.factories import ALWAYS, create_user, email
 from user_service.store import keys
 
 NAMES = ("plain", "read", "unread", "expired")
 PLAIN, READ, UNREAD, EXPIRED = map(email, NAMES)
 
 
-@pytest.fixture(autouse=True)
-def read_until(users, store_user, availability):
+@pytest.fixture(scope="module", autouse=True)
+def read_until(users, availability):
     """Store users who are always available. Return until when the calendar of READ has been read."""
 
     def upload(user):
         file = {"data": calendar(), "headers": {"Content-Type": "text/calendar"}}
         assert requests.put(f"{users.url}/users/{user}/calendars/file", **file, timeout=30).ok
 
+    with redis.Redis.from_url(os.environ["REDIS_URL"]) as connection:
+        connection.flushdb()
     for name in NAMES:
-        store_user(name, *ALWAYS)
+        create_user(users.url, name, *ALWAYS)
     upload(READ)
     upload(EXPIRED)
     assert run("user_service", "run_worker", "--once").code == 0

@@ -1,18 +1,51 @@
 """These tests run with ACCESS=token. Dora is a user who is always free."""
 
+from contextlib import suppress
+
 import pytest
+from django_redis import get_redis_connection
 
 from tests.support.access.fixtures import *
+from tests.support.access.tokens import ANN
 from tests.support.meetings.events import ALWAYS
 from tests.support.meetings.fixtures import *
 from tests.support.meetings.reserved_time import DORA
 from tests.support.pages.page_polls import SLOT, open_browser
+from tests.support.store.crashes import Primaries
+from user_service.exceptions import EmailTaken
+
+
+@pytest.fixture
+def ann(create_user, create_token):
+    with suppress(EmailTaken):  # `build_poll_once` has restored her
+        create_user(ANN, name="Ann")
+    return create_token(ANN)
 
 
 @pytest.fixture
 def dora(create_user, create_token):
-    create_user(DORA, name="Dora", availability=ALWAYS)
+    with suppress(EmailTaken):
+        create_user(DORA, name="Dora", availability=ALWAYS)
     return create_token(DORA)
+
+
+@pytest.fixture
+def build_poll_once(request, scenarios):
+    """Return a function that calls `build(ann, phone)` once for each name in a module, and later restores its result.
+
+    That replaces all data, so call it in an autouse fixture.
+    """
+
+    def build_poll_once(name, build):
+        def build_with_cookies():
+            phone = request.getfixturevalue("phone")
+            return build(request.getfixturevalue("ann"), phone), phone.cookies
+
+        poll, cookies = scenarios.restore_or_build(name, build_with_cookies, Primaries([get_redis_connection()]))
+        request.getfixturevalue("phone").cookies = cookies
+        return poll
+
+    return build_poll_once
 
 
 @pytest.fixture

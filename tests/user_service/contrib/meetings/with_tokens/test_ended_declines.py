@@ -57,13 +57,16 @@ def answer():
     return "marks"
 
 
-@pytest.fixture
-def poll(api_request, ann, phone, answer, take_emails):
-    poll = Poll(api_request, ann, weekdays=["monday"])
-    save(phone, poll.path, **({"week": DORA} if answer == "week" else {"free": ["monday.09", "monday.10"]}))
-    poll.schedule()
-    take_emails()
-    return poll
+@pytest.fixture(autouse=True)
+def poll(api_request, answer, take_emails, build_poll_once):
+    def build(ann, phone):
+        poll = Poll(api_request, ann, weekdays=["monday"])
+        save(phone, poll.path, **({"week": DORA} if answer == "week" else {"free": ["monday.09", "monday.10"]}))
+        poll.schedule()
+        take_emails()
+        return poll
+
+    return build_poll_once(answer, build)
 
 
 @pytest.fixture

@@ -4,7 +4,7 @@ import pytest
 
 from tests.support.access.tokens import ANN
 from tests.support.meetings.reserved_time import DORA
-from tests.support.pages.page_polls import Poll, open_browser, read_text, save
+from tests.support.pages.page_polls import Poll, open_browser, read_text, submit_answer
 from tests.support.pages.parsing import read_form
 from user_service.access.models import Scope
 from user_service.store import users
@@ -18,7 +18,7 @@ LOCKED = "Only Dora can change these hours, after logging in."
 @pytest.fixture(params=[{"free": ["2030-01-07.09"]}, {"week": DORA}], ids=["marks", "week"])
 def poll(request, api_request, ann, dora):
     poll = Poll(api_request, ann)
-    save(open_browser(token=dora), poll.path, **request.param)
+    submit_answer(open_browser(token=dora), poll.path, **request.param)
     return poll
 
 
@@ -62,7 +62,7 @@ def test_her_marks_get_no_new_key(api_request, poll):
 
 
 def test_organizers_key_does_not_change_the_hours_of_her_own_account(poll, put, ann):
-    save(open_browser(token=ann), poll.path, free=["2030-01-07.09"])
+    submit_answer(open_browser(token=ann), poll.path, free=["2030-01-07.09"])
 
     assert put(poll.key, name="Ann").status_code == 403
     assert put(ann, name="Ann").status_code == 200
@@ -105,7 +105,7 @@ def test_organizers_page_offers_a_rename_in_place_of_her_grid(poll):
 
     denied = browser.post(url, read_form(page) | {"free": ["2030-01-07.11"]})
     assert (denied.status_code, poll.stored.get_participant("Dora")) == (403, before)
-    save(browser, url, name="Dora M.")
+    submit_answer(browser, url, name="Dora M.")
 
     assert poll.stored.get_participant("Dora M.").answer.has_same_hours(before.answer)
 

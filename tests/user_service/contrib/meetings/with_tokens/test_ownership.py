@@ -7,7 +7,7 @@ import pytest
 from tests.support.access.tokens import ANN, BOB
 from tests.support.api.problems import assert_problem
 from tests.support.pages.login import SAME_ORIGIN, log_in, submit_form
-from tests.support.pages.page_polls import BEN, Poll, open_browser, press, read_text, save
+from tests.support.pages.page_polls import BEN, Poll, open_browser, press, read_text, save, submit_answer
 from tests.support.pages.parsing import read_form
 from user_service.access.models import Scope
 from user_service.contrib.meetings import store
@@ -108,7 +108,7 @@ def test_another_name_is_confirmed_once_and_is_hers(poll, laptop, dora):
     assert (question.status_code, poll.stored.get_participant("Dora M.")) == (409, None)
     assert "Is Dora now called Dora M.?" in read_text(question)
     laptop.post(poll.path, form | {"sure": "renamed"})
-    save(laptop, poll.path, free=[NINE, TEN])
+    submit_answer(laptop, poll.path, free=[NINE, TEN])
 
     poll.schedule()
     assert get_owner(poll, "Dora M.") == DORA
@@ -117,10 +117,10 @@ def test_another_name_is_confirmed_once_and_is_hers(poll, laptop, dora):
 
 @pytest.mark.parametrize("renamer", ["her browser", "her token", "the organizer"])
 def test_rename_keeps_the_owner(poll, laptop, dora, renamer):
-    save(laptop, poll.path, free=NINE)
+    submit_answer(laptop, poll.path, free=NINE)
 
     if renamer == "her browser":
-        save(laptop, poll.path, name="Eve", sure="renamed")
+        submit_answer(laptop, poll.path, name="Eve", sure="renamed")
     else:
         poll.call("PUT", "/people/Dora", {"name": "Eve"}, dora if renamer == "her token" else poll.key)
 
@@ -129,9 +129,9 @@ def test_rename_keeps_the_owner(poll, laptop, dora, renamer):
 
 def test_organizer_stays_the_owner_of_her_renamed_hours(poll, ann):
     browser = open_browser(token=ann)
-    save(browser, poll.path, free=NINE)
+    submit_answer(browser, poll.path, free=NINE)
 
-    save(browser, poll.path, name="Annie", sure="renamed")
+    submit_answer(browser, poll.path, name="Annie", sure="renamed")
 
     assert get_owner(poll, "Annie") == ANN
 
@@ -185,7 +185,7 @@ def test_stale_empty_form_adds_no_second_answer(poll, laptop):
 @pytest.mark.parametrize("button", ["claim", "confirmed_week"])
 def test_guest_gives_her_answer_to_her_account(poll, ann, dora, *, can_read, button, is_organizer):
     email, token = (ANN, ann) if is_organizer else (DORA, dora)
-    save(open_browser(LAPTOP), poll.path, name="Dee", free=NINE)
+    submit_answer(open_browser(LAPTOP), poll.path, name="Dee", free=NINE)
     browser = open_browser(LAPTOP, token=token)
     assert "This is my answer" in read_text(browser.get(poll.path))
 
@@ -199,16 +199,16 @@ def test_guest_gives_her_answer_to_her_account(poll, ann, dora, *, can_read, but
 
 
 def test_saving_under_the_name_of_the_login_claims_nothing(poll, laptop):
-    save(open_browser(LAPTOP), poll.path, name="Dora", free=NINE)
+    submit_answer(open_browser(LAPTOP), poll.path, name="Dora", free=NINE)
 
-    save(laptop, poll.path, free=TEN)
+    submit_answer(laptop, poll.path, free=TEN)
 
     assert get_owner(poll) is None
 
 
 @pytest.mark.parametrize("button", ["claim", "confirmed_week"])
 def test_user_who_has_answered_claims_no_second_answer(poll, laptop, dora, button):
-    save(laptop, poll.path, free=NINE)
+    submit_answer(laptop, poll.path, free=NINE)
     browser = open_browser(BEN, token=dora)
     page = browser.get(poll.path)
 
@@ -261,15 +261,15 @@ def test_hours_that_replace_a_week_keep_its_owner_and_key_with_open_access(poll,
     settings.IS_OPEN = True
     browser = open_browser(LAPTOP)
 
-    save(browser, poll.path, week=DORA)
-    save(browser, poll.path, free=NINE)
+    submit_answer(browser, poll.path, week=DORA)
+    submit_answer(browser, poll.path, free=NINE)
 
     assert (get_owner(poll), can_read(LAPTOP)) == (DORA, True)
 
 
 @pytest.mark.parametrize("response", [{"free": NINE}, {"week": DORA}], ids=["hours", "week"])
 def test_new_link_keeps_the_owner_with_open_access(api_request, poll, laptop, settings, response):
-    save(laptop, poll.path, **response)
+    submit_answer(laptop, poll.path, **response)
     settings.IS_OPEN = True
     confirmation = open_browser(poll.key).post(f"{poll.path}/people", {"renew": "Dora"})
 
@@ -281,7 +281,7 @@ def test_new_link_keeps_the_owner_with_open_access(api_request, poll, laptop, se
 
 
 def test_presumed_owner_of_an_earlier_release_is_a_real_one_and_her_key_still_works(poll, laptop, bob, can_read):
-    save(laptop, poll.path, free=NINE)
+    submit_answer(laptop, poll.path, free=NINE)
     stored = replace(
         poll.stored.get_participant("Dora"), key_digest=hash_key(LAPTOP), unknown_fields={"owner_presumed": True}
     )
@@ -295,12 +295,12 @@ def test_presumed_owner_of_an_earlier_release_is_a_real_one_and_her_key_still_wo
 
 
 def test_owner_that_release_1_19_has_stored_without_an_email_can_claim_her_hours(poll, laptop):
-    save(laptop, poll.path, free=NINE)
+    submit_answer(laptop, poll.path, free=NINE)
     owned = poll.stored.get_participant("Dora")
     stored = owned.with_answer(replace(owned.marks, owner=owned.owner._replace(email="")))
     store.update(poll.id, lambda old: old.with_participant("Dora", stored))
     assert "This is my answer" in read_text(laptop.get(poll.path))
 
-    save(laptop, poll.path, claim="1")
+    submit_answer(laptop, poll.path, claim="1")
 
     assert get_owner(poll) == DORA

@@ -3,6 +3,7 @@
 import json
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace
+from functools import partial
 from threading import Barrier
 
 import pytest
@@ -13,7 +14,7 @@ from tests.support.access.tokens import ANN
 from tests.support.calendars.unread_time import CUT_OFF
 from tests.support.meetings.events import ALWAYS
 from tests.support.meetings.reserved_time import DORA, SERIES, at, format_times, get_reserved
-from tests.support.pages.page_polls import SLOT, Poll, open_browser, press, read_text, save
+from tests.support.pages.page_polls import SLOT, Poll, open_browser, press, read_text, save, submit_answer
 from tests.support.pages.parsing import read_form
 from tests.support.system import commands
 from user_service.access.models import Scope
@@ -41,22 +42,23 @@ def answer_kind():
     return "marks"
 
 
+def build_poll(api_request, answer_kind, ann, phone, **fields):
+    """Ben can come all morning, and Cleo never."""
+    poll = Poll(api_request, ann, weekdays=["monday"], **fields)
+    poll.call("PUT", "/people/Ben", {"intervals": MORNING})
+    answer = {"week": DORA} if answer_kind == "week" else {"free": ["monday.09", "monday.10"]}
+    submit_answer(phone, poll.path, **answer)
+    return poll
+
+
 @pytest.fixture
 def create_poll(api_request, ann, phone, answer_kind):
-    """Ben can come all morning, and Cleo never."""
-
-    def create(**fields):
-        poll = Poll(api_request, ann, weekdays=["monday"], **fields)
-        poll.call("PUT", "/people/Ben", {"intervals": MORNING})
-        save(phone, poll.path, **({"week": DORA} if answer_kind == "week" else {"free": ["monday.09", "monday.10"]}))
-        return poll
-
-    return create
+    return partial(build_poll, api_request, answer_kind, ann, phone)
 
 
-@pytest.fixture
-def poll(create_poll):
-    return create_poll()
+@pytest.fixture(autouse=True)
+def poll(api_request, answer_kind, new_year, build_poll_once):
+    return build_poll_once(answer_kind, partial(build_poll, api_request, answer_kind))
 
 
 @pytest.fixture

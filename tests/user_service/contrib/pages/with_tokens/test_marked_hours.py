@@ -8,7 +8,7 @@ import pytest
 
 from tests.support.access.tokens import ANN
 from tests.support.config.timezone_rules import use_rules
-from tests.support.pages.page_polls import SLOT, Poll, open_browser, press, read_text, save
+from tests.support.pages.page_polls import SLOT, Poll, open_browser, press, read_text, save, submit_answer
 from tests.support.pages.parsing import read_form
 from tests.support.system import commands
 from user_service.contrib.meetings import store, tasks
@@ -47,7 +47,7 @@ def new_poll(api_request, ann):
 
 @pytest.fixture
 def poll(new_poll, laptop):
-    save(laptop, new_poll.path, free=NINE)
+    submit_answer(laptop, new_poll.path, free=NINE)
     return new_poll
 
 
@@ -75,8 +75,8 @@ def book(api_request, root):
 @pytest.mark.parametrize("starts_with_week", [False, True])
 def test_hours_are_hers_on_her_phone_and_prevent_a_booking(new_poll, laptop, dora, book, starts_with_week):
     if starts_with_week:
-        save(laptop, new_poll.path, week=DORA)
-    save(laptop, new_poll.path, free=NINE)
+        submit_answer(laptop, new_poll.path, week=DORA)
+    submit_answer(laptop, new_poll.path, free=NINE)
     phone = open_browser(token=dora)
 
     assert read_form(phone.get(new_poll.path)).get("free") == [NINE]
@@ -87,11 +87,11 @@ def test_hours_are_hers_on_her_phone_and_prevent_a_booking(new_poll, laptop, dor
 
 def test_organizer_is_reserved_under_any_name(new_poll, ann, reserved):
     browser = open_browser(token=ann)
-    save(browser, new_poll.path, free=NINE)
+    submit_answer(browser, new_poll.path, free=NINE)
     new_poll.schedule()
     assert reserved(ANN) == ["01-07T09:00"]
 
-    save(browser, f"{new_poll.path}?person=Ann", name="Eve", sure="renamed")
+    submit_answer(browser, f"{new_poll.path}?person=Ann", name="Eve", sure="renamed")
 
     assert reserved(ANN) == ["01-07T09:00"]
 
@@ -119,7 +119,7 @@ def test_with_open_access_her_corrected_week_stays_hers(api_request, new_poll, d
     if gets_new_key:
         key = api_request("POST", f"/events/{new_poll.id}/people/Dora/key", new_poll.key).json()["key"]
 
-    save(open_browser(key), new_poll.path, free=[NINE, TEN])
+    submit_answer(open_browser(key), new_poll.path, free=[NINE, TEN])
     new_poll.schedule()
 
     assert not any(RESERVES_NOTHING in read_text(page) for page in pages)
@@ -131,13 +131,13 @@ def test_with_open_access_her_corrected_week_stays_hers(api_request, new_poll, d
 def test_namesake_of_a_user_is_not_asked_about_a_rename(poll, laptop, create_user, create_token, is_left_out):
     create_user("second@example.org", name="Dora")
     if is_left_out:
-        save(laptop, poll.path, week=DORA)
+        submit_answer(laptop, poll.path, week=DORA)
         poll.schedule_anyway()
         laptop.post(f"{poll.path}/people", {"remove": "Dora", "sure": "remove"})
         poll.call("DELETE", "/slot")
         assert list(poll.stored.absent_participants) == ["dora"]
 
-    save(open_browser(token=create_token("second@example.org")), poll.path, name="Dora K.", free=NINE)
+    submit_answer(open_browser(token=create_token("second@example.org")), poll.path, name="Dora K.", free=NINE)
 
     assert poll.stored.get_participant("Dora K.").owner.email == "second@example.org"
 
@@ -151,9 +151,9 @@ def test_namesake_of_a_guest_is_asked_because_that_answer_may_be_hers(new_poll, 
 
 
 def test_older_answer_becomes_hers_when_she_claims_it(new_poll, laptop, reserved):
-    save(open_browser(LAPTOP), new_poll.path, name="Dora", free=NINE)
+    submit_answer(open_browser(LAPTOP), new_poll.path, name="Dora", free=NINE)
 
-    save(laptop, new_poll.path, claim="1")
+    submit_answer(laptop, new_poll.path, claim="1")
 
     new_poll.schedule()
     assert reserved() == ["01-07T09:00"]
@@ -172,8 +172,8 @@ def test_organizer_who_corrects_her_name_answers_no_added_hours_for_her(poll, an
     poll.call("PATCH", "", {"end": "13:00"})
     poll.schedule_anyway(**at("12:00", "13:00"))
 
-    save(open_browser(token=ann), f"{poll.path}?person=Dora", name="Dee", sure="renamed")
-    save(open_browser(token=ann), f"{poll.path}?person=Dee")
+    submit_answer(open_browser(token=ann), f"{poll.path}?person=Dora", name="Dee", sure="renamed")
+    submit_answer(open_browser(token=ann), f"{poll.path}?person=Dee")
 
     assert reserved() == ["01-07T12:00"]
 
@@ -181,17 +181,17 @@ def test_organizer_who_corrects_her_name_answers_no_added_hours_for_her(poll, an
 def test_added_hours_that_she_saves_unmarked_reserve_nothing(poll, laptop, reserved):
     poll.call("PATCH", "", {"end": "13:00"})
 
-    save(laptop, poll.path)
+    submit_answer(laptop, poll.path)
 
     poll.schedule_anyway(**at("12:00", "13:00"))
     assert reserved() == []
 
 
 def test_organizer_who_saves_untouched_hours_answers_added_hours_for_a_guest(new_poll, ann):
-    save(open_browser(LAPTOP), new_poll.path, name="Eve", free=NINE)
+    submit_answer(open_browser(LAPTOP), new_poll.path, name="Eve", free=NINE)
     new_poll.call("PATCH", "", {"end": "13:00"})
 
-    save(open_browser(token=ann), f"{new_poll.path}?person=Eve")
+    submit_answer(open_browser(token=ann), f"{new_poll.path}?person=Eve")
 
     stored = new_poll.stored
     seen_hours, _ = stored.get_participant("Eve").resolve_seen_hours(stored.event.poll)
@@ -223,7 +223,7 @@ def test_program_with_her_token_adds_a_guest_beside_her(poll, dora):
     ],
 )
 def test_forced_meeting_is_reserved_unless_she_marked_none_of_it(poll, laptop, reserved, *, start, end, is_reserved):
-    save(laptop, poll.path, free=[NINE, f"{TEN}/0/15"])
+    submit_answer(laptop, poll.path, free=[NINE, f"{TEN}/0/15"])
     poll.schedule_anyway()
     poll.call("PATCH", "", {"end": "13:00"})
 
@@ -244,7 +244,7 @@ def test_series_omits_the_dates_that_dst_moves_out_of_her_hours(poll, dora, rese
 def test_whole_day_is_reserved_in_her_time_zone(api_request, ann, dora, laptop, reserved):
     api_request("PATCH", f"/users/{DORA}", dora, {"timezone": "Asia/Tokyo"})
     poll = Poll(api_request, ann, dates=["2030-01-07", "2030-01-08"], start="00:00", end="24:00", duration=1440)
-    save(laptop, poll.path, free="2030-01-07.24", timezone="Asia/Tokyo")
+    submit_answer(laptop, poll.path, free="2030-01-07.24", timezone="Asia/Tokyo")
 
     poll.schedule_anyway(start="2030-01-07T00:00:00Z", end="2030-01-08T00:00:00Z")
     assert reserved() == ["01-06T15:00"]
@@ -346,7 +346,7 @@ def test_next_user_with_her_email_is_not_reserved(api_request, poll, root, creat
 
 def test_forced_poll_reveals_neither_her_email_nor_her_other_meetings(api_request, poll, ann, book):
     assert book() == 201
-    save(open_browser(token=ann), poll.path, free=NINE)
+    submit_answer(open_browser(token=ann), poll.path, free=NINE)
 
     poll.schedule_anyway()
 
@@ -378,7 +378,7 @@ def test_copy_of_the_invitation_in_her_calendar_blocks_no_undo(api_request, poll
 
 def test_reservations_follow_new_time_zone_rules(api_request, ann, laptop, reserved):
     poll = Poll(api_request, ann, weekdays=["monday"], timezone="Europe/Berlin")
-    save(laptop, poll.path, free=TEN)
+    submit_answer(laptop, poll.path, free=TEN)
     poll.schedule(**SERIES)
 
     with use_rules({"Europe/Berlin": "Europe/Helsinki"}):

@@ -4,7 +4,7 @@ import pytest
 from django_redis import get_redis_connection
 
 from tests.support.access.tokens import ANN, BOB
-from tests.support.pages.page_polls import BEN, Poll, open_browser, press, read_text, save
+from tests.support.pages.page_polls import BEN, Poll, open_browser, press, read_text, save, submit_answer
 from tests.support.pages.parsing import read_form
 from tests.support.system import commands
 from user_service.access.models import Scope
@@ -29,14 +29,14 @@ def laptop(dora):
 @pytest.fixture
 def poll(api_request, ann, laptop):
     poll = Poll(api_request, ann)
-    save(laptop, poll.path, week=DORA)
+    submit_answer(laptop, poll.path, week=DORA)
     return poll
 
 
 @pytest.fixture
 def phone(poll, dora):
     phone = open_browser(token=dora)
-    save(phone, poll.path, free=NINE)
+    submit_answer(phone, poll.path, free=NINE)
     return phone
 
 
@@ -75,7 +75,7 @@ def test_token_keeps_an_answer_that_a_program_has_added(api_request, poll, root,
 def test_login_keeps_its_answer_in_the_tab_of_a_guest(poll, dora, can_save):
     browser = open_browser(BEN, token=dora)
 
-    save(browser, f"{poll.path}?person=Dora", free=NINE)
+    submit_answer(browser, f"{poll.path}?person=Dora", free=NINE)
 
     assert can_save(dora)
     assert read_form(browser.get(poll.path))["before"] == ["Ben"]
@@ -95,21 +95,21 @@ def test_organizer_keeps_an_answer_that_a_program_has_added(poll, ann, root):
 
 def test_organizer_keeps_her_answer_beside_one_that_has_her_key(poll, ann):
     browser = open_browser(token=ann)
-    save(browser, poll.path, week=ANN)
+    submit_answer(browser, poll.path, week=ANN)
     poll.answer("Aaron", poll.key)
 
     assert read_form(save(browser, poll.path, free=NINE))["before"] == ["Ann"]
 
 
 def test_rename_by_the_organizer_locks_no_user_out(poll, ann, dora, can_save):
-    save(open_browser(token=ann), f"{poll.path}?person=Dora", name="DORA")
+    submit_answer(open_browser(token=ann), f"{poll.path}?person=Dora", name="DORA")
 
     assert can_save(dora)
 
 
 def test_login_keeps_the_answer_when_the_laptop_uses_the_week_for_a_while(poll, phone, laptop, dora, can_save):
-    save(laptop, poll.path, week=DORA)
-    save(laptop, poll.path, free=TEN)
+    submit_answer(laptop, poll.path, week=DORA)
+    submit_answer(laptop, poll.path, free=TEN)
 
     assert can_save(dora)
 
@@ -160,7 +160,7 @@ def test_delete_user_removes_her_answer(poll, phone, dora, has_declined):
 
 
 def test_delete_user_keeps_the_owners_of_other_answers(poll, phone, dora, bob, can_save):
-    save(open_browser(token=bob), poll.path, free=NINE)
+    submit_answer(open_browser(token=bob), poll.path, free=NINE)
 
     assert commands.call("delete_user", BOB, "--yes").code == 0
 
@@ -170,8 +170,8 @@ def test_delete_user_keeps_the_owners_of_other_answers(poll, phone, dora, bob, c
 
 def test_organizer_gets_no_key_for_her_own_hours(api_request, poll, ann):
     browser = open_browser(token=ann)
-    save(browser, poll.path, week=ANN)
-    save(browser, poll.path, free=NINE)
+    submit_answer(browser, poll.path, week=ANN)
+    submit_answer(browser, poll.path, free=NINE)
 
     assert api_request("POST", f"/events/{poll.id}/people/Ann/key", ann).status_code == 403
 

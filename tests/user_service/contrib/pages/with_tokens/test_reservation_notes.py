@@ -9,7 +9,7 @@ from cryptography.fernet import Fernet
 from django.utils.html import strip_tags
 
 from tests.support.access.tokens import ANN
-from tests.support.pages.page_polls import BEN, SLOT, Poll, open_browser, press, read_text, save
+from tests.support.pages.page_polls import BEN, SLOT, Poll, open_browser, press, read_text, submit_answer
 from tests.support.pages.parsing import read_form
 from user_service.access.models import Scope
 from user_service.contrib.meetings import store
@@ -73,7 +73,7 @@ def phone(dora):
 def create_poll(api_request, ann, laptop):
     def create(free=NINE, **fields):
         poll = Poll(api_request, ann, **(fields if "dates" in fields else {"weekdays": ["monday"], **fields}))
-        save(laptop, poll.path, free=free)
+        submit_answer(laptop, poll.path, free=free)
         return poll
 
     return create
@@ -159,7 +159,7 @@ def test_she_can_decline_a_meeting_that_she_is_left_out_of(create_poll, phone, f
 
 def test_organizer_is_not_advised_to_decline(poll, ann, book):
     browser = open_browser(token=ann)
-    save(browser, poll.path, free=NINE)
+    submit_answer(browser, poll.path, free=NINE)
     book(attendees=[ANN])
 
     poll.schedule_anyway()
@@ -286,7 +286,7 @@ def test_owner_that_1_19_has_stored_is_told_that_nothing_is_reserved(poll, phone
 
 def test_organizer_is_told_of_her_own_hours_only(poll, ann):
     browser = open_browser(token=ann)
-    save(browser, poll.path, free="monday.10")
+    submit_answer(browser, poll.path, free="monday.10")
 
     poll.schedule_anyway()
     assert read_notes(browser, poll.path) == [left_out()]
