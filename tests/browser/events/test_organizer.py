@@ -590,3 +590,27 @@ def test_low_attendance_times_are_shown_only_if_there_is_no_better_one(open_page
 
     expect(page.locator("#best li")).to_have_count(1)
     expect(page.locator("#best li")).to_contain_text("5 can come, but not Fay")
+
+
+def test_error_of_a_past_time_stays_in_view_when_the_best_times_arrive(system, open_page):
+    event = Event(system, dates=None, weekdays=["monday"])
+    event.answer("Ben", "09:00", "17:00", "monday")
+    page = open_page(event.organizer_link, timezone_id=TIMEZONE, **PHONE)
+    page.set_viewport_size({"width": 390, "height": 400})  # lower than the list
+    page.get_by_label("Repeat").select_option("")
+    expect(page.locator("#best li").nth(2)).to_be_attached()
+    held = []
+    page.route("**/suggestions?*", lambda route: held.append(route))  # noqa: PLW0108
+    page.get_by_text("Schedule another time").click()
+    page.locator("#id_begin").fill("2020-01-06T10:00")
+    # Safari does not keep the scroll position when content is inserted above it.
+    page.add_init_script("addEventListener('DOMContentLoaded', () => { document.body.style.overflowAnchor = 'none'; })")
+
+    page.get_by_role("button", name="Schedule this time").click()
+    page.wait_for_url("**#another")
+    expect(page.get_by_text("This time has passed.")).to_be_in_viewport()
+    eventually(lambda: page.title() and held, "the request for the best times")
+    held[0].continue_()
+
+    expect(page.locator("#best li").first).to_be_attached()
+    expect(page.get_by_text("This time has passed.")).to_be_in_viewport()

@@ -137,12 +137,13 @@ export function renderGroup() {
     const repeat = scheduleForm?.elements.repeat;
     // The recurrence also applies to a time that the organizer enters by hand.
     if (repeat) document.getElementById("repeated").textContent = repeat.selectedOptions[0].text;
-    loadSection("best", loadBestTimes);
+    return loadSection("best", loadBestTimes);
   };
   if (scheduleForm) {
     scheduleForm.onchange = ({ target }) => { if (["repeat", "first", "until"].includes(target.name)) showBestTimes(); };
   }
-  showBestTimes();
+  const isFirstLoad = !latestLoads.has("best"); // the list pushes the error of a typed time down
+  showBestTimes().then(() => { if (isFirstLoad) document.getElementById("id_begin_error")?.scrollIntoView({ block: "center" }); });
 
   const showHeatmap = () => loadSection("heatmap", loadHeatmap);
   const collapsedHeatmap = document.querySelector("details:not([open]) > #heatmap");
