@@ -42,9 +42,9 @@ def test_sheet_has_each_meeting_once_and_no_credential(
             "Hall 2",
             "Ann Lee, Ben Ode, Red Room",
             "visit-1",
-            "Ben Ode: an override",
+            "Ben Ode: a day off or changed hours",
         ],
-        ["Mon 2030-01-07 13:00-14:00", "Team lunch", "-", "Benny, Gus", "-", "Benny: an override"],
+        ["Mon 2030-01-07 13:00-14:00", "Team lunch", "-", "Benny, Gus", "-", "Benny: a day off or changed hours"],
     ]
     output = call("list_meetings", *options, "--json").out
     assert poll.path.rpartition("/")[2] not in output
@@ -76,7 +76,7 @@ def test_namesakes_have_their_email_even_in_different_meetings(api_request: Any,
 
     assert [line[3:] for line in list_lines(*ON_MONDAY)[1:]] == [
         [f"Ann Lee ({ANN}), Red Room", "one", "-"],
-        [f"Ann Lee ({BEN})", "two", f"Ann Lee ({BEN}): an override"],
+        [f"Ann Lee ({BEN})", "two", f"Ann Lee ({BEN}): a day off or changed hours"],
     ]
 
 
@@ -115,7 +115,14 @@ def test_all_day_meeting_is_one_line_on_its_date(api_request: Any, create_event:
     api_request("PUT", f"/users/{BEN}/overrides/2030-01-07", {"intervals": []})
 
     assert list_lines("--from", "2030-01-06", "--to", "2030-01-08", "--timezone", "America/Los_Angeles")[1:] == [
-        ["Mon 2030-01-07 00:00 to Tue 2030-01-08 00:00", "Team lunch", "-", "Ann, Ben", "-", "Ben: an override"]
+        [
+            "Mon 2030-01-07 00:00 to Tue 2030-01-08 00:00",
+            "Team lunch",
+            "-",
+            "Ann, Ben",
+            "-",
+            "Ben: a day off or changed hours",
+        ]
     ]
 
 

@@ -84,14 +84,14 @@ def test_all_commands_mark_the_affected_meeting(book, change_ben):
     options = (BEN, "--from", "2030-01-07")
 
     assert call("list_conflicts").out.splitlines()[1:] == [
-        f"{BEN}\tMon 2030-01-14 09:00-10:00\t1\tInterview\tlesson\tan override"
+        f"{BEN}\tMon 2030-01-14 09:00-10:00\t1\tInterview\tlesson\ta day off or changed hours"
     ]
     assert [line.split("\t")[-1] for line in call("show_user", *options).out.splitlines()[-3:]] == [
         "not free because of",
         "-",
-        "an override",
+        "a day off or changed hours",
     ]
-    assert call("list_meetings", *options).out.endswith("\tlesson\tan override on 2030-01-14\n")
+    assert call("list_meetings", *options).out.endswith("\tlesson\ta day off or changed hours on 2030-01-14\n")
     [listed] = json.loads(call("list_meetings", *options, "--json").out)["results"]
     assert [(conflict["start"][:10], conflict["because"]) for conflict in listed["conflicts"]] == [
         ("2030-01-14", "date")
