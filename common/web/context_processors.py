@@ -24,7 +24,7 @@ def site_context(request: HttpRequest) -> dict[str, Any]:
     return {
         "pages": pages,
         "preview_image_url": request.build_absolute_uri(static("common/preview.png")),
-        "conflicts_query": settings.CONFLICTS_QUERY,
+        "conflicts_query": links.CONFLICTS_QUERY,
         "language": get_language_tag(),
         "visit": request.COOKIES.get(VISIT_COOKIE, ""),
     }

@@ -10,6 +10,7 @@ from django.utils.http import url_has_allowed_host_and_scheme
 START_PATH = "/start"
 LOGIN_PATH = "/login"
 NEXT_PARAM = "next"
+CONFLICTS_QUERY = "conflicts=true"  # of each link to a list of bookings or meetings
 _PORT_SUFFIX = re.compile(r":\d*$")
 
 
