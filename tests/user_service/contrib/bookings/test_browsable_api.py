@@ -46,12 +46,12 @@ def test_header_leads_to_the_bookings_with_their_conflicts_in_words(api_request,
     page = visit(read_links(visit("/users"))["Bookings"] + "&timezone=Asia/Tokyo")
 
     single, free, series = read_rows(page)
-    reason = f"{ANN}: a day off or changed hours"
+    reason = f"Test User ({ANN}): a day off or changed hours"
     assert single == {
         "Time": "Mon 7 Jan 2030, 18:00 to 19:00",
         "Title": MARKUP,
         "Place": MARKUP,
-        "Attendees": f"{ANN} {BEN}",
+        "Attendees": f"Test User ({ANN}) Test User ({BEN})",
         "Conflicts": reason,
     }
     assert (free["Conflicts"], series["Conflicts"]) == ("", f"Mon 7 Jan 2030: {reason} Mon 14 Jan 2030: {reason}")
@@ -102,7 +102,7 @@ def test_saved_day_off_leads_to_the_conflicts_of_its_dates(client, book, visit, 
 
     [row] = read_rows(page)
     assert row["Time"] == "Mon 14 Jan 2030, 18:00 to 19:00"
-    assert row["Conflicts"] == f"{ANN}: a day off or changed hours"
+    assert row["Conflicts"] == "Test User: a day off or changed hours"
     assert read_messages(page) == "1 meeting on this page has a conflict."
     assert read_caption(page) == "1 row. Times are in Asia/Tokyo."
     assert read_row_links(page) == [{"Interview": "/bookings/a"}]
