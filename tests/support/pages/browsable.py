@@ -67,3 +67,8 @@ def send_query_form(client: Any, path: str, texts: dict[str, Any]) -> Any:
     """Return the page of a query form, which redirects to its tidied URL."""
     response = client.get(path, texts, headers=HTML)
     return client.get(response["Location"], headers=HTML) if "Location" in response else response
+
+
+def read_details(page: Any) -> dict[str, str]:
+    """Return the facts above a table, by label."""
+    return {label: _to_text(html) for label, html in re.findall("<dt>(.*?)</dt><dd>(.*?)</dd>", page.text)}

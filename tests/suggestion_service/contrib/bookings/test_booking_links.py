@@ -3,7 +3,7 @@
 import pytest
 import requests
 
-from tests.support.pages.browsable import HTML, read_controls, read_messages, read_row_links
+from tests.support.pages.browsable import HTML, read_controls, read_messages, read_row_links, read_text_area
 
 pytestmark = pytest.mark.usefixtures("availability")
 
@@ -111,3 +111,17 @@ def test_booking_is_moved_with_the_attendees_of_the_row(get_links, store_user, u
 
     assert notes == f"This also removes {ann}. This also adds {cy}."
     assert (moved["attendees"], moved["start"]) == ([bob, cy], "2030-01-07T09:00:00Z")
+
+
+def test_date_of_a_series_is_moved_by_a_replacement(client, get_links, store_user, users):
+    ann = store_user("ann", "monday 09-12")
+    slot = {"start": "2030-01-07T09:00:00Z", "end": "2030-01-07T10:00:00Z"}
+    series = {"title": "Class", "attendees": [ann], **slot, "repeat": "weekly", "until": "2030-01-21"}
+    requests.put(f"{users.url}/bookings/class", json=series, timeout=30).raise_for_status()
+    query = {"attendees": ann, "booking": "class", "replaces": "2030-01-14", "start": "2030-01-14"}
+
+    moved = submit_form(get_links(**query)["Move here"])
+
+    assert (moved["title"], moved["start"]) == ("Class", "2030-01-14T10:00:00Z")
+    assert moved["replacement_for"] == {"id": "class", "date": "2030-01-14"}
+    assert "replaces" not in read_text_area(client.get("/suggestions", query, headers=HTML), "_content")
