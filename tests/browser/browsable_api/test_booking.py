@@ -39,3 +39,19 @@ def test_header_has_two_lines_on_a_phone(system, open_page):
 
     expect(page.locator("header").get_by_role("link", name="Bookings")).to_be_visible()
     assert page.evaluate(LINE_COUNT) == 2
+
+
+def test_list_shows_only_conflicts_on_request_and_a_long_title_squeezes_nothing(system, bob, open_page):
+    for name, hour, title in (("free", 11, "x" * 200), ("busy", 20, "Late")):
+        slot = {"start": f"2030-01-07T{hour}:00", "end": f"2030-01-07T{hour}:30", "timezone": "Europe/Berlin"}
+        booking = {"title": title, "attendees": [bob], **slot, "if_free": False}
+        requests.put(f"{system.users}/bookings/list-{name}", json=booking, timeout=30).raise_for_status()
+    page = open_page(f"{system.users}/bookings?conflicts=true&attendees={bob}")
+    rows = page.locator("tbody tr:visible")
+
+    assert page.get_by_role("cell", name="x" * 200).bounding_box()["width"] < page.viewport_size["width"] / 3
+    page.get_by_role("link", name="Show only conflicts").click()
+    expect(rows).to_contain_text(["Late"])
+    expect(rows).to_have_count(1)
+    page.get_by_role("link", name="Show all rows").click()
+    expect(rows).to_have_count(2)
