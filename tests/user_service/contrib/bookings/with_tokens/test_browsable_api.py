@@ -4,7 +4,14 @@ import pytest
 
 from tests.support.access.tokens import ANN, BOB
 from tests.support.meetings.events import hour
-from tests.support.pages.browsable import HTML, read_controls, read_links, read_row_links, read_rows
+from tests.support.pages.browsable import (
+    HTML,
+    read_controls,
+    read_delete_question,
+    read_links,
+    read_row_links,
+    read_rows,
+)
 
 SERIES = {"title": "Secret", "attendees": [ANN, BOB], **hour(9), "repeat": "weekly", "until": "2030-01-14"}
 
@@ -68,3 +75,17 @@ def test_hidden_booking_is_in_no_table_and_no_form(api_request, visit, bob, cler
 
     assert (read_rows(meetings)[0]["Title"], form.status_code) == ("(hidden)", 403)
     assert "Secret" not in meetings.text + form.text
+
+
+def test_hidden_replacement_is_in_no_row_and_no_count(api_request, visit, root, bob, clerk):
+    series = {**SERIES, "attendees": [ANN], "timezone": "UTC", "if_free": False}
+    replacement = {"title": "Therapy", "attendees": [BOB], **hour(12), "booking": "s", "replaces": "2030-01-14"}
+    assert api_request("PUT", "/bookings/s", clerk, series).status_code == 201
+    assert api_request("PUT", "/bookings/hidden", root, {**replacement, "if_free": False}).status_code == 201
+    api_request("PUT", f"/users/{BOB}/sharing", bob, {"rule": "nobody"})
+
+    page, full_page = visit("/bookings/s", clerk), visit("/bookings/s", root)
+
+    assert [len(read_rows(each)) for each in (page, full_page)] == [1, 2]
+    assert ["replacement" in read_delete_question(each) for each in (page, full_page)] == [False, True]
+    assert "/bookings/hidden" not in page.text
