@@ -10,7 +10,7 @@ from tests.support.api.problems import assert_problem
 from tests.support.meetings.events import ANN, BEN, FIRST, RED, SEMINAR
 from tests.support.meetings.series import DATES, at, regular
 from tests.support.store.crashes import Primaries, run_until_write
-from tests.support.system.commands import call
+from tests.support.system.commands import call, call_json
 from user_service.contrib.meetings.tasks import sync_stalled_reservations
 
 HELD, REST = regular()[:3], regular()[3:]
@@ -257,3 +257,43 @@ def test_deletion_and_a_new_email_reach_an_earlier_part(part_id, agenda):
     redis = Primaries([django_redis.get_redis_connection()])
     assert (redis.find(ANN), redis.find(BEN)) == ([], [])
     assert agenda("ann@example.com") == regular()
+
+
+@pytest.mark.usefixtures("seminar")
+def test_first_meeting_is_not_held_again_on_its_day(change, travel, agenda):
+    travel("03-04T12:00")
+
+    change(at("03-04", "15:00"))
+
+    assert agenda()[:2] == ["03-04T10:00", "03-11T15:00"]
+
+
+@pytest.mark.usefixtures("seminar")
+def test_todays_first_meeting_gets_the_same_remedy(change, travel):
+    travel("03-04T09:00")
+
+    assert_problem(change(at("03-04", "07:00")), 400, "start: This would move the meeting on 2030-03-04")
+
+
+@pytest.mark.usefixtures("begun")
+def test_second_meeting_of_a_week_follows_another_weekday(change, agenda):
+    change(at("03-21"))
+
+    assert (change(at("03-08")).status_code, agenda()[3]) == (200, "03-22T10:30")
+
+
+@pytest.mark.usefixtures("seminar")
+def test_meeting_after_a_split_stays_with_its_series(change, book, travel, agenda):
+    travel("03-18T08:00")
+    [part_id] = change(FIRST, ANN).json()["earlier_parts"]
+    travel("04-20T12:00")
+
+    assert_problem(book(part_id, FIRST, repeat="weekly", until="2030-03-18"), 400, "until: An earlier part")
+    assert_problem(book("seminar", FIRST), 400, "start: The meeting on 2030-03-04 belongs to an earlier part")
+    for _ in range(2):
+        change(at("03-18", "07:00"), ANN)
+        assert agenda() == HELD[:2] + [f"{day}T07:00" for day in DATES[2:]]
+
+
+def test_show_event_has_the_expiry_of_a_booking(part_id):
+    assert call_json("show_event", "seminar")["expires_at"] == "2031-05-20T09:00:00Z"

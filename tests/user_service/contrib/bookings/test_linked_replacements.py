@@ -330,3 +330,74 @@ def test_conflict_of_two_deleted_attendees_needs_two_substitutes(change, create_
         assert conflicts() == {("seminar", "deleted_attendee")}
     change(FIRST, ANN, cyd, dan)
     assert conflicts() == set()
+
+
+def test_past_replacement_keeps_its_date_in_the_earlier_part(move, change, book, cancel, travel, *, read, agenda):
+    travel("03-20T12:00")
+    move("03-18", at("03-18"), ANN, RED)
+
+    [part_id] = change(at("03-07")).json()["earlier_parts"]
+
+    assert (read("moved")["replacement_for"]["date"], read()["skipped"]) == ("2030-03-18", [])
+    restore = partial(book, part_id, FIRST, repeat="weekly", until=read(part_id)["until"])
+    restore()
+    assert agenda()[2:4] == ["03-18T10:30", "03-28T10:30"]
+    cancel("moved")
+    restore()
+    assert agenda()[2:4] == ["03-18T10:00", "03-28T10:30"]
+
+
+def test_series_cannot_become_a_single_meeting_on_a_replaced_date(move, book):
+    move("03-04", at("03-05"))
+
+    assert_problem(book("seminar", FIRST), 400, "start: Another booking replaces the meeting on 2030-03-04")
+
+
+def test_delete_reaches_a_replacement_through_any_earlier_part(move, change, cancel, travel, agenda):
+    travel("03-06T12:00")
+    [part_id] = change(FIRST, ANN).json()["earlier_parts"]
+    move("03-04", at("03-22"), booking=part_id)
+    travel("03-13T12:00")
+    change()
+
+    cancel("seminar")
+
+    assert agenda() == ["03-11T10:00"]
+
+
+def test_late_repeat_of_a_killed_delete_spares_a_replacement_that_was_held(move, cancel, travel, read):
+    move("03-04", at("03-04"))
+    restore = Primaries([django_redis.get_redis_connection()]).snapshot()
+
+    for number in count(1):
+        restore()
+        travel("03-04T10:00")
+        if not run_until_write(partial(cancel, "seminar"), number):
+            break
+        travel("03-04T13:00")
+        was_held = "status" not in read("moved")
+        cancel("seminar")
+        assert ("status" not in read("moved")) == was_held
+    assert number > 2
+
+
+def test_repeat_of_a_killed_successor_unlinks_despite_its_precondition(move, book, read):
+    move("04-01", at("04-02"))
+    restore = Primaries([django_redis.get_redis_connection()]).snapshot()
+    fields = {"skipped": ["2030-04-01"], "booking": "seminar", "headers": {"If-None-Match": "*"}}
+    send = partial(book, "next", at("03-18", "10:00"), **SEMINAR, **fields)
+
+    for number in count(1):
+        restore()
+        if not run_until_write(send, number):
+            break
+        assert (send().status_code in (201, 412), "replacements" in read()) == (True, False)
+
+
+def test_successor_can_be_repeated_after_its_predecessor_has_ended(book, cancel):
+    send = partial(book, "next", at("03-18", "10:00"), **SEMINAR, booking="seminar")
+    send()
+    cancel("seminar")
+
+    assert send().status_code == 200
+    assert_problem(book("other", at("03-19"), booking="seminar"), 404)

@@ -12,14 +12,14 @@ class SeriesLink(NamedTuple):
     Attributes:
         created_at: That of the linked booking, whose id can be canceled and booked again.
         day: The replaced date, or the last date of the earlier part. See `Event.get_linked_date`.
-        repeat: How the series repeated then.
+        repeat: How the series repeated then. None for the part that a cancellation has left.
         is_canceled: The booking was canceled, or still has to be after a request has died.
     """
 
     booking_id: str
     created_at: datetime
     day: date
-    repeat: str
+    repeat: str | None
     is_earlier_part: bool = False
     is_canceled: bool = False
 

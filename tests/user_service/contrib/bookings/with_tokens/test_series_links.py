@@ -6,6 +6,7 @@ import pytest
 
 from tests.support.access.tokens import ANN, BOB
 from tests.support.api.problems import assert_problem
+from tests.support.system.commands import call
 
 WEEKLY = {"repeat": "weekly", "until": "2030-01-28", "timezone": "UTC"}
 SERIES, MOVED = "/bookings/course", "/bookings/moved"
@@ -75,3 +76,29 @@ def test_hidden_earlier_part_is_not_named(school, create_token, root, api_reques
 
     assert rejected.status_code == 403
     assert part_id not in rejected.text + api_request("GET", SERIES, school).text
+
+
+def test_inherited_invitee_does_not_reveal_the_new_email_of_a_hidden_user(
+    school, root, replace_date, api_request, mail_server
+):
+    api_request("PUT", SERIES, school, lesson(7, ANN, **WEEKLY, invite=[BOB]))
+    assert call("change_email", BOB, "secret@example.org").code == 0
+
+    assert replace_date(root, ANN).json()["invite"] == ["secret@example.org"]
+    assert api_request("GET", MOVED, school).status_code == 403
+
+
+def test_id_that_has_kept_links_keeps_its_owner(school, root, create_token, replace_date, api_request):
+    api_request("PUT", SERIES, school, lesson(21, ANN, **WEEKLY, skipped=["2030-01-28"]))
+    replace_date(school, ANN)
+    other, body = create_token(ANN, "bookings", "freebusy:read"), lesson(7, ANN, **WEEKLY)
+
+    assert_problem(api_request("PUT", SERIES, other, body), 403, "Another user has made a booking with this id")
+    assert [api_request("PUT", SERIES, token, body).status_code for token in (root, school)] == [201, 200]
+
+
+def test_successor_does_not_unlink_a_hidden_replacement(school, root, replace_date, api_request):
+    replace_date(root, BOB)
+
+    assert api_request("PUT", "/bookings/next", school, lesson(14, ANN, **WEEKLY, booking="course")).status_code == 201
+    assert "replacements" in api_request("GET", SERIES, root).json()
