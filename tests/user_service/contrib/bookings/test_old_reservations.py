@@ -5,13 +5,14 @@ from datetime import UTC, datetime, timedelta
 import pytest
 from django_redis import get_redis_connection
 
-from tests.support.meetings.events import ANN, BEN, MONDAY, hour
+from tests.support.meetings.events import ANN, BEN, MONDAY, RED, hour
 from tests.support.system.commands import call
 from user_service.contrib.calendars import store as calendar_store
 from user_service.contrib.calendars.models import RESERVATIONS_CALENDAR
 from user_service.contrib.meetings.identifiers import derive_booking_event_id
 from user_service.contrib.meetings.services.history import build_calendar
 from user_service.contrib.meetings.services.reserved_time import get_reserved_starts
+from user_service.contrib.meetings.tasks import apply_booking_days
 from user_service.store import keys
 
 END = datetime(2030, 1, 7, 10, tzinfo=UTC)  # of `hour(9)`
@@ -182,3 +183,36 @@ def test_earlier_part_takes_over_the_old_reservations_of_its_series(book, book_l
     assert (count(part_id), count(COURSE), count(COURSE, BEN)) == ((4, 5), (0, 0), (8, 0))
     assert api_request("DELETE", f"/bookings/{part}").status_code == 204
     assert count(part_id) == (0, 0)
+
+
+def test_canceled_booking_leaves_the_history_also_if_2_2_has_restored_it(book, book_later, api_request):
+    book("exam", hour(9), ANN)
+    book_later(40)
+    store_like_2_2(calendar_store.get_reservations_calendars([ANN])[ANN].reservations | calendar_store.get_history(ANN))
+
+    api_request("DELETE", "/bookings/exam")
+
+    assert count(EXAM) == (0, 0)
+
+
+def test_worker_restores_dates_from_the_middle_of_a_series(book, book_later, time_machine):
+    book("course", hour(9), ANN, **WEEKLY)
+    book_later(40)
+    time_machine.move_to(END + timedelta(days=65))
+    stored = calendar_store.get_reservations_calendars([ANN])[ANN].reservations
+    store_like_2_2({key: slot for key, slot in stored.items() if key not in (f"{COURSE}2", f"{COURSE}3")})
+
+    assert call("run_worker", "--once").code == 0
+
+    assert sum(count(COURSE)) == 17
+
+
+def test_damaged_booking_does_not_stop_the_repair_of_other_users(book, time_machine):
+    book("exam", hour(9), ANN, RED)
+    book("course", hour(12), BEN)
+    get_redis_connection().hset(keys.event(EXAM), "event", "{}")
+    time_machine.move_to(END + timedelta(days=40))
+
+    apply_booking_days(lambda: True)
+
+    assert count(COURSE, BEN) == (0, 1)
