@@ -223,6 +223,16 @@ def test_booking_the_id_again_doubles_no_held_meeting_and_loses_no_upcoming_one(
     assert (response.status_code, len(response.json()["earlier_parts"]), agenda()) == (201, 1, HELD + rest)
 
 
+@pytest.mark.usefixtures("begun")
+def test_booking_the_id_again_weeks_later_adds_no_past_meetings(api_request, change, travel, agenda):
+    api_request("DELETE", "/bookings/seminar")
+    travel("04-03T12:00")
+
+    for _ in range(2):
+        change()
+        assert agenda() == HELD + REST[2:]
+
+
 def test_id_whose_past_was_erased_starts_afresh(part_id, api_request, change, agenda):
     api_request("DELETE", "/bookings/seminar")
     api_request("DELETE", f"/bookings/{part_id}")

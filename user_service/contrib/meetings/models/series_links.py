@@ -12,7 +12,7 @@ class SeriesLink(NamedTuple):
     Attributes:
         created_at: That of the linked booking, whose id can be canceled and booked again.
         day: The replaced date, or the last date of the earlier part. See `Event.get_linked_date`.
-        repeat: How the series repeated then. None for the part that a cancellation has left.
+        repeat: How the series repeated then. None for the part of a canceled series, until its id is booked again.
         is_canceled: The booking was canceled, or still has to be after a request has died.
     """
 
