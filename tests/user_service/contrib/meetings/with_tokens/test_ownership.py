@@ -257,14 +257,18 @@ def test_hours_that_replace_a_week_keep_its_user_and_end_its_key(api_request, po
     assert (get_owner(poll, "Dee"), can_read(key, "Dee")) == (DORA, False)
 
 
-def test_hours_that_replace_a_week_keep_its_owner_and_key_with_open_access(poll, dora, settings, can_read):
+def test_hours_that_replace_a_week_keep_its_key_until_she_saves_with_tokens(poll, dora, settings, can_read):
     settings.IS_OPEN = True
     browser = open_browser(LAPTOP)
 
     submit_answer(browser, poll.path, week=DORA)
-    submit_answer(browser, poll.path, free=NINE)
+    submit_answer(browser, poll.path, free=TEN)
 
     assert (get_owner(poll), can_read(LAPTOP)) == (DORA, True)
+
+    settings.IS_OPEN = False
+    poll.call("PUT", "/people/Dora", HOURS, dora)
+    assert (get_owner(poll), can_read(LAPTOP)) == (DORA, False)
 
 
 @pytest.mark.parametrize("response", [{"free": NINE}, {"week": DORA}], ids=["hours", "week"])
