@@ -576,15 +576,15 @@ def booking_of_namesakes(organizer: Client, api_request: Any, bob: str) -> str:
 
 
 @pytest.mark.quick
-def test_booking_of_release_1_6_shows_no_namesake_by_email(booking_of_namesakes: str) -> None:
+def test_booking_of_release_1_6_shows_no_namesake_by_email(booking_of_namesakes: str, organizer: Client) -> None:
     path, visitor = booking_of_namesakes, Client()
     api_path = path.replace("event", "events")
 
     event = visitor.get(api_path).json()
 
     assert (event["title"], [person["name"] for person in event["people"]]) == ("Ann and Ann (2)", ["Ann", "Ann (2)"])
-    for url in (path, f"{api_path}?format=ics", START_PATH):
-        text = visitor.get(url).text
+    for browser, url in ((visitor, path), (visitor, f"{api_path}?format=ics"), (organizer, START_PATH)):
+        text = browser.get(url).text
         assert "Ann and Ann (2)" in text
         assert BOB not in text
 
