@@ -125,3 +125,12 @@ def test_organizer_reads_that_he_stays_declined(office, is_typed):
 
     assert "Ben has declined, and won’t get an email. They will still count as declined." in read_text(page)
     assert office.confirm(url, page).status_code == 302
+
+
+def test_organizer_reads_that_he_stays_declined_on_a_moved_date(office):
+    booking = Booking(office, "moved date")
+    start, _ = map(local, booking.slot(30))
+
+    page = office.organize(f"{booking.path}/reschedule?date={DAY}", begin=f"{start:%Y-%m-%dT%H:%M}", duration=60)
+
+    assert "Ben has declined, and won’t get an email." in read_text(page)
