@@ -50,3 +50,10 @@ def test_posted_pools_have_links_too(client, team):
 
     assert read_booked(page) == [bea, cy, pat]
     assert client.get(read_row_links(page)[0]["ics"]).status_code == 200
+
+
+def test_each_parameter_is_a_pool_of_its_own(client, team):
+    query = {"pools": team[:2], **WINDOW}
+
+    assert client.get("/suggestions", query).json()["suggestions"] == []
+    assert send_query_form(client, "/suggestions", query).data["suggestions"] == []
