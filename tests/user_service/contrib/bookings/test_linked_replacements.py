@@ -401,3 +401,12 @@ def test_successor_can_be_repeated_after_its_predecessor_has_ended(book, cancel)
 
     assert send().status_code == 200
     assert_problem(book("other", at("03-19"), booking="seminar"), 404)
+
+
+def test_change_that_would_apply_to_no_meeting_is_rejected(move, change, travel, agenda):
+    move("04-15", at("04-23"))
+    travel("04-17T12:00")
+
+    assert_problem(change(FIRST, ANN, RED), 400, "until: All meetings of this series have begun")
+    assert change(FIRST, ANN, RED, until="2030-04-29").status_code == 200
+    assert agenda(RED) == ["04-22T10:00", "04-29T10:00"]
