@@ -132,6 +132,14 @@ def test_taken_name_leads_to_the_login(poll, phone):
     assert "If that is you, log in" in read_text(page)
 
 
+def test_namesake_who_is_logged_in_is_not_told_to_log_in(poll, phone, bob):
+    browser = open_browser(token=bob)
+
+    page = browser.post(poll.path, read_form(browser.get(poll.path)) | {"name": "Dora", "sure": "renamed"})
+
+    assert "Dora has answered already. If this is someone else, add an initial." in read_text(page)
+
+
 def test_answer_follows_the_user_to_a_new_email(phone, create_user, create_token, can_save):
     assert commands.call("change_email", DORA, "new@example.org").code == 0
     create_user(DORA)
