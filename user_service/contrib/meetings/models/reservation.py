@@ -55,6 +55,11 @@ def decode_reservations(slots: Mapping[str, Slot]) -> list[Reservation]:
     return reservations
 
 
+def select_overlapping(slots: Mapping[str, Slot], start: int, end: int) -> dict[str, Slot]:
+    """Return the stored slots that end after `start` and begin before `end`."""
+    return {key: slot for key, slot in slots.items() if slot[0] < end and slot[1] > start}
+
+
 def split_reservations(
     slots: Mapping[str, Slot], event_ids: Collection[str]
 ) -> tuple[list[Reservation], dict[str, Slot]]:
