@@ -15,7 +15,7 @@ from user_service.access.models import Caller, Scope
 from user_service.access.services.scopes import reject_outsider
 from user_service.access.services.tokens import enforce_rate_limit
 from user_service.contrib.meetings import key_digests
-from user_service.contrib.meetings.exceptions import KeyRequired
+from user_service.contrib.meetings.exceptions import KeyRequired, UnknownParticipant
 from user_service.contrib.meetings.identifiers import hash_key
 from user_service.contrib.meetings.key_digests import KeyDigest
 from user_service.contrib.meetings.models import Event, EventAggregate, Participant
@@ -148,6 +148,13 @@ class Credentials:
             raise self._deny(
                 "Only this participant and the organizer can do this. Send either key: Authorization: Bearer KEY."
             )
+
+    def get_permitted_participant(self, aggregate: EventAggregate, name: str) -> Participant:
+        participant = aggregate.get_participant(name)
+        if participant is None:
+            raise UnknownParticipant(name)
+        self.check_participant_or_organizer(aggregate.event, participant)
+        return participant
 
     def check_can_change(self, aggregate: EventAggregate) -> None:
         """Check that these are the organizer's credentials, and then that the client has the current version."""
