@@ -19,7 +19,8 @@ def members(store_user):
     ("texts", "pools"),
     [
         ([f"{A},{B}", f"2 {C} {D}"], [(1, A, B), (2, C, D)]),
-        ([A, B, C], [(1, A, B, C)]),
+        ([f"{A}\n{B}\n{C}"], [(1, A, B, C)]),
+        ([A, B], [(1, A), (1, B)]),
         ([f"2\n{A},\n{B},\n{C}"], [(2, A, B, C)]),
         ([f"{A}\r\n{B}\r\n \r\n{C}\r\n{D}"], [(1, A, B), (1, C, D)]),
         ([f"{A}\n\n{B}"], [(1, A), (1, B)]),
