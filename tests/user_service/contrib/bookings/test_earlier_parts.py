@@ -307,3 +307,15 @@ def test_meeting_after_a_split_stays_with_its_series(change, book, travel, agend
 
 def test_show_event_has_the_expiry_of_a_booking(part_id):
     assert call_json("show_event", "seminar")["expires_at"] == "2031-05-20T09:00:00Z"
+
+
+@pytest.mark.usefixtures("begun")
+def test_earlier_part_does_not_take_the_id_of_another_booking(book, change, read):
+    restore = Primaries([django_redis.get_redis_connection()]).snapshot()
+    [taken_id] = change(FIRST, ANN).json()["earlier_parts"]
+    restore()
+    book(taken_id, at("03-26"), title="Other")
+
+    [part_id] = change(FIRST, ANN).json()["earlier_parts"]
+
+    assert (read(taken_id)["title"], read(part_id)["earlier_part_of"]) == ("Other", "seminar")

@@ -410,3 +410,17 @@ def test_change_that_would_apply_to_no_meeting_is_rejected(move, change, travel,
     assert_problem(change(FIRST, ANN, RED), 400, "until: All meetings of this series have begun")
     assert change(FIRST, ANN, RED, until="2030-04-29").status_code == 200
     assert agenda(RED) == ["04-22T10:00", "04-29T10:00"]
+
+
+def test_killed_replacement_is_not_linked_to_another_series_with_that_id(move, change, cancel, read):
+    restore = Primaries([django_redis.get_redis_connection()]).snapshot()
+    send = partial(move, "03-11", at("03-12"))
+    for number in count(1):
+        restore()
+        assert run_until_write(send, number)
+        if "status" not in read("moved"):
+            break
+    cancel("seminar")
+    change()
+
+    assert_problem(send(), 400, "replaces: The meeting on 2030-03-11 was changed in the meantime")

@@ -37,3 +37,13 @@ def test_invitees_who_stay_read_that_the_date_is_replaced(change, move, receive_
         assert not any(word in "".join(texts[email]) for word in ("Removed", "canceled"))
     [text] = texts[BEN]
     assert "Removed from your calendar: Mon 4 Mar" in text or "This series was canceled." in text
+
+
+def test_new_length_of_a_series_sends_an_email(change, receive_emails):
+    change(invite=[ANN])
+    receive_emails()
+
+    change(FIRST | {"end": "2030-03-04T11:30"}, invite=[ANN])
+
+    [(_, text)] = receive_emails()
+    assert "This meeting has a new time." in text

@@ -102,3 +102,11 @@ def test_successor_does_not_unlink_a_hidden_replacement(school, root, replace_da
 
     assert api_request("PUT", "/bookings/next", school, lesson(14, ANN, **WEEKLY, booking="course")).status_code == 201
     assert "replacements" in api_request("GET", SERIES, root).json()
+
+
+def test_successor_of_another_user_unlinks_nothing(school, create_token, replace_date, api_request):
+    replace_date(school, ANN)
+    other = create_token(ANN, "bookings", "freebusy:read")
+
+    assert api_request("PUT", "/bookings/next", other, lesson(14, ANN, **WEEKLY, booking="course")).status_code == 201
+    assert "replacements" in api_request("GET", SERIES, school).json()
