@@ -179,6 +179,7 @@ def test_declined_time_survives(clients, env, is_one_date):
     assert not is_busy()
     new("PUT", f"{path}/slot", **at(60))
     assert is_busy()
+    new("DELETE", path)
 
 
 def test_pushed_appointments_survive(clients, release, env):

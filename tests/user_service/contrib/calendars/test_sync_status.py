@@ -10,6 +10,7 @@ import pytest
 import time_machine
 from rest_framework.test import APIClient
 
+from common.clock import current_minute
 from common.config.optional_apps import get_enabled_apps
 from common.domain.sync_status import CalendarSyncStatus
 from tests.support.api.stub_server import StubServer, respond_with
@@ -21,6 +22,8 @@ from user_service.store.availability import get_availabilities
 
 pytestmark = pytest.mark.usefixtures("calendar_keys", "ann")
 ANN = "ann@example.org"
+# The worker drops a reservation without an event if it is upcoming, or long past.
+SLOT = (current_minute() - 120, current_minute() - 60)
 
 
 @pytest.fixture
@@ -47,7 +50,7 @@ def store_as_release_1_6(**status: Any) -> None:
 
 
 def reserve() -> None:
-    reservations = Calendar.for_reservations({"event": (10, 20)}, busy=((10, 20),), as_of=5)
+    reservations = Calendar.for_reservations({"event": SLOT}, busy=(SLOT,), as_of=5)
     store.change_calendars([ANN], RESERVATIONS_CALENDAR, lambda *_: reservations)
 
 
@@ -64,7 +67,7 @@ def test_worker_removes_a_last_booking_that_release_1_6_stored_as_a_sync() -> No
     sync_due()
 
     assert get_status().as_of is None
-    assert store.get_reservations_calendars([ANN])[ANN].reservations == {"event": (10, 20)}
+    assert store.get_reservations_calendars([ANN])[ANN].reservations == {"event": SLOT}
 
 
 @pytest.mark.usefixtures("feed")
