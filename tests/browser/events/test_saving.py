@@ -182,7 +182,6 @@ def test_weekly_availability_applies_until_hours_are_painted(open_page: OpenPage
     expect(page.locator("[data-state]")).to_have_text("Saved")
     assert event.hours("Wendy B.") == ["09:00-10:00", "11:00-17:00"] + 13 * ["09:00-17:00"]
     page.get_by_role("button", name="Use my week").click()
-    page.get_by_role("button", name="Yes, replace my answer").click()  # the answer does not have the user's name
     expect(hour_cell(page, "10:00")).to_have_attribute("aria-selected", "true")
     page.close()
     requests.delete(f"{system.users}/users/{email}", timeout=30)
