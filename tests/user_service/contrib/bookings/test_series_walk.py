@@ -62,7 +62,7 @@ class Walk:
 
     def wait(self, duration):
         self.now += duration
-        self.time_machine.move_to(self.now)
+        self.time_machine.move_to(self.now, tick=False)  # or a slow request's lease would outlast the next wait
 
     def send(self, request):
         """Return the status of a request. Half of them first die at some write, or are sent twice."""
