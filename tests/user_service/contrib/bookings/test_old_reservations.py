@@ -207,12 +207,12 @@ def test_worker_restores_dates_from_the_middle_of_a_series(book, book_later, tim
     assert sum(count(COURSE)) == 17
 
 
-def test_damaged_booking_does_not_stop_the_repair_of_other_users(book, time_machine):
+def test_damaged_booking_does_not_stop_the_repair_of_others(book, time_machine):
     book("exam", hour(9), ANN, RED)
-    book("course", hour(12), BEN)
+    book("course", hour(12), ANN, BEN)
     get_redis_connection().hset(keys.event(EXAM), "event", "{}")
     time_machine.move_to(END + timedelta(days=40))
 
     apply_booking_days(lambda: True)
 
-    assert count(COURSE, BEN) == (0, 1)
+    assert count(COURSE, BEN) == count(COURSE, ANN) == (0, 1)

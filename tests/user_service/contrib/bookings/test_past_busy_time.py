@@ -9,6 +9,9 @@ from common.domain.timezones import DAY_MINUTES, to_epoch_minutes
 from tests.support.meetings.events import ANN, BEN, hour
 from tests.support.system.commands import call_json
 from user_service.access.models import get_administrator
+from user_service.contrib.calendars import store as calendar_store
+from user_service.contrib.calendars.models import RESERVATIONS_CALENDAR, Calendar
+from user_service.contrib.meetings.tasks import apply_booking_days
 from user_service.services.availability import get_visible_availability
 from user_service.store import keys
 
@@ -57,3 +60,20 @@ def test_window_that_starts_today_reads_no_reservations(later):
     get_redis_connection().hset(keys.sync_cache(ANN), "w2meet-events", "damaged")
 
     assert query_busy(later - 3 * DAY_MINUTES, later + 7 * DAY_MINUTES)[1]
+
+
+def test_worker_adds_the_recent_meetings_that_2_2_has_left_out_of_a_record(book, time_machine):
+    book("lesson", hour(9), ANN)
+    time_machine.move_to(END + timedelta(days=1))
+    calendar = calendar_store.get_reservations_calendars([ANN])[ANN]
+    without_past = Calendar.for_reservations(calendar.reservations, busy=(), as_of=calendar.as_of)
+    calendar_store.change_calendars([ANN], RESERVATIONS_CALENDAR, lambda *_: without_past)
+
+    apply_booking_days(lambda: True)
+    repaired = get_redis_connection().get(keys.user(ANN))
+    assert query_busy(*LESSON) == [(), (LESSON,)]
+
+    for days in (2, 10):  # later repairs write nothing
+        time_machine.move_to(END + timedelta(days=days))
+        apply_booking_days(lambda: True)
+        assert get_redis_connection().get(keys.user(ANN)) == repaired
