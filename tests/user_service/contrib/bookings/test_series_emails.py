@@ -1,9 +1,11 @@
 """What the invitees of a series read when it hands dates to other bookings."""
 
 import pytest
+import recurring_ical_events
+from icalendar import Calendar
 
 from tests.support.meetings.events import ANN, BEN, FIRST, RED
-from tests.support.meetings.series import at
+from tests.support.meetings.series import DATES, at, regular
 
 
 def test_split_alone_sends_no_email(change, travel, receive_emails):
@@ -47,3 +49,65 @@ def test_new_length_of_a_series_sends_an_email(change, receive_emails):
 
     [(_, text)] = receive_emails()
     assert "This meeting has a new time." in text
+
+
+def replay(emails):
+    """Return the starts that a calendar shows after these emails, which are about one entry."""
+    calendars = [Calendar.from_ical(next(message.iter_attachments()).get_content()) for message, _ in emails]
+    assert len({calendar.events[0]["UID"] for calendar in calendars}) == 1
+    latest = max(calendars, key=lambda calendar: calendar.events[0]["SEQUENCE"])
+    vevents = [] if latest["METHOD"] == "CANCEL" else recurring_ical_events.of(latest).at(2030)
+    return sorted(f"{vevent.start:%m-%dT%H:%M}" for vevent in vevents)
+
+
+@pytest.fixture
+def invitation(change, travel, receive_emails):
+    """Ben's invitation to a series that skips its second date. It is the Wednesday after the third."""
+    change(invite=[BEN], skipped=["2030-03-11"])
+    emails = receive_emails()
+    travel("03-20T12:00")
+    return emails
+
+
+def test_updates_after_a_split_leave_the_past_in_calendars(invitation, change, travel, receive_emails):
+    change(FIRST, BEN, RED, invite=[BEN], skipped=["2030-03-11", "2030-04-01"])
+    emails = invitation + receive_emails()
+    assert replay(emails) == regular(without=["03-11", "04-01"])
+
+    travel("04-03T12:00")
+    change(FIRST, BEN, invite=[BEN], skipped=["2030-03-11", "2030-04-01"], place="Room 2")
+    emails += receive_emails()
+    assert (len(emails), replay(emails)) == (3, regular(without=["03-11", "04-01"]))
+
+
+def test_update_gives_past_meetings_no_new_time(invitation, change, receive_emails):
+    change(at("03-04", "15:00"), invite=[BEN], skipped=["2030-03-11"])
+
+    assert replay(invitation + receive_emails()) == [f"{day}T15:00" for day in DATES[3:]]
+
+
+def test_update_omits_a_first_meeting_that_was_corrected(invitation, change, receive_emails):
+    change(at("03-18", "10:00"), invite=[BEN], skipped=["2030-03-04", "2030-03-11"], place="Room 2")
+
+    assert replay(invitation + receive_emails()) == regular()[2:]
+
+
+@pytest.mark.parametrize("is_for_everyone", [True, False])
+def test_cancellation_leaves_the_past_in_calendars(invitation, api_request, change, receive_emails, is_for_everyone):
+    if is_for_everyone:
+        api_request("DELETE", "/bookings/seminar")
+    else:
+        change(FIRST, ANN, RED, invite=[], skipped=["2030-03-11"])
+
+    [email] = receive_emails()
+    assert ("This series was canceled." if is_for_everyone else "no longer invited") in email[1]
+    assert replay([*invitation, email]) == ["03-04T10:00", "03-18T10:00"]
+
+
+def test_cancellation_before_the_first_meeting_removes_the_entry(change, api_request, receive_emails):
+    change(invite=[BEN])
+    emails = receive_emails()
+
+    api_request("DELETE", "/bookings/seminar")
+
+    assert replay(emails + receive_emails()) == []

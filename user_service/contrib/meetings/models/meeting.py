@@ -1,8 +1,8 @@
 """A scheduled event as calendars see it."""
 
 from collections.abc import Sequence
-from dataclasses import dataclass
-from typing import NamedTuple
+from dataclasses import dataclass, replace
+from typing import NamedTuple, Self
 
 _SEQUENCE_EPOCH = 1_767_225_600  # 1 January 2026. A SEQUENCE has 31 bits, which last for 68 years
 
@@ -56,3 +56,8 @@ class Meeting:
     def last_end(self) -> int:
         """The end of the last occurrence."""
         return self.starts[-1] + self.end - self.start
+
+    def with_starts(self, starts: Sequence[int]) -> Self:
+        """Return a series with other occurrences of the same rule."""
+        recurrence = self.recurrence and self.recurrence._replace(starts=tuple(starts))
+        return replace(self, start=starts[0], end=starts[0] + self.end - self.start, recurrence=recurrence)
