@@ -319,3 +319,42 @@ def test_earlier_part_does_not_take_the_id_of_another_booking(book, change, read
     [part_id] = change(FIRST, ANN).json()["earlier_parts"]
 
     assert (read(taken_id)["title"], read(part_id)["earlier_part_of"]) == ("Other", "seminar")
+
+
+@pytest.fixture
+def skipping_part_id(change, travel):
+    """Like `part_id`, but the second date is skipped."""
+    change(skipped=["2030-03-11"])
+    travel("03-20T12:00")
+    [part_id] = change(FIRST, ANN, RED, skipped=["2030-03-11"]).json()["earlier_parts"]
+    return part_id
+
+
+@pytest.mark.parametrize("slot", [FIRST, at("03-25", "10:00")], ids=["old start", "current start"])
+def test_request_that_restores_a_date_of_an_earlier_part_is_told_its_id(
+    skipping_part_id, change, api_request, read, agenda, slot
+):
+    assert skipping_part_id in assert_problem(change(slot, ANN, RED), 400)["detail"]
+
+    api_request("PUT", f"/bookings/{skipping_part_id}", read(skipping_part_id) | {"skipped": []})
+
+    assert (change(slot, ANN, RED).status_code, agenda()) == (200, regular())
+
+
+@pytest.mark.usefixtures("skipping_part_id")
+def test_later_start_need_not_repeat_the_skipped_dates_of_an_earlier_part(change):
+    assert change(at("04-08", "10:00"), ANN, RED).status_code == 200
+
+
+def test_replaced_date_of_an_earlier_part_need_not_be_in_skipped(seminar, move, travel, change):
+    move("03-11", at("03-12"))
+    travel("03-20T12:00")
+    assert change(FIRST, ANN, RED, skipped=["2030-03-11"]).status_code == 200
+
+    assert change(FIRST, ANN, RED).status_code == 200
+
+
+def test_repeat_ignores_a_date_that_an_earlier_part_has_skipped_since(part_id, api_request, read, change):
+    api_request("PUT", f"/bookings/{part_id}", read(part_id) | {"skipped": ["2030-03-11"]})
+
+    assert change(FIRST, ANN, RED).status_code == 200
