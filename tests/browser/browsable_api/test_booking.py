@@ -32,6 +32,35 @@ def test_suggestion_is_booked_and_moved_by_clicks(system, bob, open_page):
     assert requests.delete(url, timeout=30).ok
 
 
+def test_form_asks_before_a_later_start_cancels_meetings(system, bob, open_page):
+    url = f"{system.users}/bookings/course"
+    slot = {"start": "2030-02-04T20:00", "end": "2030-02-04T21:00", "timezone": "Europe/Berlin", "if_free": False}
+    series = {"title": "Course", "attendees": [bob], **slot, "repeat": "weekly", "until": "2030-03-31"}
+    requests.put(url, json=series, timeout=30).raise_for_status()
+    page = open_page(url)
+    questions, answers = [], iter(["dismiss", "accept"])
+    page.on("dialog", lambda dialog: (questions.append(dialog.message), getattr(dialog, next(answers))()))
+
+    def start_on(day):
+        page.locator("#put [name=start]").fill(f"{day}T20:00")
+        page.locator("#put [name=end]").fill(f"{day}T21:00")
+        page.locator("#put [name=if_free]").evaluate("control => { control.value = 'false'; }")
+        page.get_by_role("button", name="PUT").click()
+
+    start_on("2030-02-06")
+    expect(page.locator("tbody tr").first).to_contain_text("Wed 6 Feb")
+    assert questions == []
+
+    start_on("2030-02-20")
+    assert questions[0].startswith("Cancel all meetings from Wed 6 Feb 2030 until the new start?")
+    expect(page.locator("form[aria-busy=true]")).to_have_count(0)
+    assert requests.get(url, timeout=30).json()["start"].startswith("2030-02-06")
+
+    start_on("2030-02-20")
+    expect(page.locator("tbody tr").first).to_contain_text("Wed 20 Feb")
+    assert requests.delete(url, timeout=30).ok
+
+
 @pytest.mark.extended
 def test_header_has_two_lines_on_a_phone(system, open_page):
     page = open_page(f"{system.users}/users", viewport=PHONE)

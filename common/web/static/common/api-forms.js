@@ -25,6 +25,12 @@
     return { ...request, signal: AbortSignal.timeout?.(TIMEOUT_MILLISECONDS) };
   };
 
+  const isConfirmed = (form) => {
+    const question = form.querySelector("[data-question]");
+    const value = question && form.elements[question.dataset.question].value.trim();
+    return !question || value < question.dataset.since || confirm(question.textContent);
+  };
+
   const showFailure = (form, reason) => {
     const hasInput = form.querySelector("[name]");
     notice.textContent = hasInput ? `${reason} What you entered is still here.` : reason;
@@ -62,7 +68,7 @@
     const form = event.target;
     if (!form.dataset.method) return;
     event.preventDefault();
-    if (isSending) return;
+    if (isSending || !isConfirmed(form)) return;
     form.ariaBusy = isSending = true;
     notice.remove();
     await send(form);
