@@ -358,3 +358,11 @@ def test_repeat_ignores_a_date_that_an_earlier_part_has_skipped_since(part_id, a
     api_request("PUT", f"/bookings/{part_id}", read(part_id) | {"skipped": ["2030-03-11"]})
 
     assert change(FIRST, ANN, RED).status_code == 200
+
+
+def test_new_time_for_an_old_earlier_part_is_told_the_limit(part_id, api_request, read, travel):
+    travel("04-25T12:00")
+
+    response = api_request("PUT", f"/bookings/{part_id}", read(part_id) | at("03-04"))
+
+    assert "over 30 days past" in assert_problem(response, 400)["detail"]
