@@ -132,8 +132,11 @@ def test_taken_name_leads_to_the_login(poll, phone):
     assert "If that is you, log in" in read_text(page)
 
 
-def test_namesake_who_is_logged_in_is_not_told_to_log_in(poll, phone, bob):
+@pytest.mark.parametrize("has_answered", [False, True])
+def test_namesake_who_is_logged_in_is_not_told_to_log_in(poll, phone, bob, has_answered):
     browser = open_browser(token=bob)
+    if has_answered:
+        submit_answer(browser, poll.path, free=NINE)
 
     page = browser.post(poll.path, read_form(browser.get(poll.path)) | {"name": "Dora", "sure": "renamed"})
 
