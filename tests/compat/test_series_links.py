@@ -1,8 +1,10 @@
 """The worker links the replacements of the previous release, which in turn keeps the links of this one."""
 
+import json
 from datetime import UTC, datetime, timedelta
 
 import pytest
+import redis
 import requests
 
 from tests.support.meetings.events import ALWAYS, ANN, BEN, FIRST, SEMINAR
@@ -10,6 +12,8 @@ from tests.support.meetings.series import at
 from tests.support.system import commands
 from tests.support.system.releases import PREVIOUS_RELEASE, OldService, unpack_release
 from tests.support.system.servers import Redis, Service
+from user_service.contrib.meetings.identifiers import derive_booking_event_id
+from user_service.store import keys
 
 pytestmark = pytest.mark.long
 
@@ -32,13 +36,13 @@ def list_ids(service):
 def system(tmp_path):
     code = unpack_release(PREVIOUS_RELEASE, tmp_path / "old")
     with (
-        Redis(tmp_path) as redis,
-        Service("user-service", REDIS_URL=redis.url) as new,
-        OldService(code, "user-service", REDIS_URL=redis.url) as old,
+        Redis(tmp_path) as server,
+        Service("user-service", REDIS_URL=server.url) as new,
+        OldService(code, "user-service", REDIS_URL=server.url) as old,
     ):
         for email in (ANN, BEN):
             send(new, "POST", "/users", {"email": email, "name": "Someone", "availability": ALWAYS})
-        yield old, new, redis.url
+        yield old, new, server.url
 
 
 def test_worker_links_a_replacement_whose_date_is_still_skipped(system):
@@ -73,3 +77,39 @@ def test_previous_release_lists_an_earlier_part_and_keeps_its_links(system):
     assert send(new, "GET", f"/bookings/{part_id}")["earlier_part_of"] == "seminar"
     assert book(new, "seminar", slot, **rule, attendees=[BEN])["earlier_parts"] == [part_id]
     assert list_ids(new) == [part_id, "seminar"]
+
+
+def test_repeat_completes_a_replacement_whose_date_the_previous_release_has_not_skipped(system):
+    old, new, _ = system
+    book(old, "seminar", FIRST, **SEMINAR)
+    book(old, "moved", at("03-12"), booking="seminar", replaces="2030-03-11")
+    book(old, "seminar", FIRST, **SEMINAR)  # as if that request had died before its second write
+
+    book(new, "moved", at("03-12"), booking="seminar", replaces="2030-03-11")
+
+    series = send(new, "GET", "/bookings/seminar")
+    assert (series["skipped"], series["replacements"]) == (["2030-03-11"], [{"id": "moved", "date": "2030-03-11"}])
+
+
+def test_ended_series_keeps_its_links_beside_the_previous_release(system):
+    old, new, _ = system
+    book(new, "seminar", FIRST, **SEMINAR | {"until": "2030-03-04"})
+    book(new, "moved", at("03-05"), booking="seminar", replaces="2030-03-04")
+
+    book(old, "moved", at("03-06"))
+    assert list_ids(old) == ["moved"]
+
+    send(new, "DELETE", "/bookings/seminar")
+    assert list_ids(new) == []
+
+
+def test_previous_release_keeps_the_check_of_an_unfinished_replacement(system):
+    old, new, redis_url = system
+    book(new, "moved", at("03-12"))
+    key = keys.event(derive_booking_event_id("moved"))
+    with redis.Redis.from_url(redis_url) as store:
+        store.hset(key, "event", json.dumps(json.loads(store.hget(key, "event")) | {"checked_date": "digest"}))
+
+        book(old, "moved", at("03-12"), place="Hall")
+
+        assert json.loads(store.hget(key, "event")).items() >= {"place": "Hall", "checked_date": "digest"}.items()
