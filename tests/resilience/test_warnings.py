@@ -45,7 +45,7 @@ def services(redis: Redis) -> Iterator[list[Service]]:
 
 
 def report(service: Service) -> dict[str, Any]:
-    """Return the response of /health, which has to be healthy for services of earlier releases."""
+    """Return the response of /health, which a warning leaves healthy."""
     response = requests.get(f"{service.url}/health", timeout=TIMEOUT_SECONDS)
     assert (response.status_code, response.json()["status"]) == (200, "healthy")
     body: dict[str, Any] = response.json()

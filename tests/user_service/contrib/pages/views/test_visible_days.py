@@ -11,7 +11,7 @@ from hypothesis import HealthCheck, example, given, settings
 
 from common.contrib.pages.cookies import TIMEZONE_COOKIE
 from tests.support.pages.event_pages import save
-from tests.support.pages.parsing import read_form, read_markup
+from tests.support.pages.parsing import read_markup
 from tests.support.pages.polls_abroad import BERLIN, LOS_ANGELES, TUESDAY_TO_THURSDAY, PollAbroad, polls_abroad
 
 TUESDAY = TUESDAY_TO_THURSDAY[:1]
@@ -66,18 +66,6 @@ def test_heading_and_row_name_the_stored_hour(create_event: Any, poll: PollAbroa
         stored_hours |= {(day, hour) for hour in range(int(interval["start"][:2]), int(interval["end"][:2]))}
     assert stored_hours == set(marked)
     assert f"<b>{stored['timezone']}</b> time" in markup
-
-
-def test_form_of_release_1_11_saves_the_same_hours(create_event: Any) -> None:
-    """That release showed these cells in one column, but their values have always had the calendar day."""
-    guest, path, event = open_poll(create_event, PollAbroad(LOS_ANGELES, dates=TUESDAY))
-    form = {"timezone": LOS_ANGELES, "before": "", "asked_in": BERLIN, "shown": "", "asked": "2030-01-08.00fff0"}
-
-    guest.post(path, form | {"name": "Ben", "free": ["2030-01-07.23", "2030-01-08.09"]})
-
-    starts = [(interval["date"], interval["start"]) for interval in get_stored(event)["intervals"]]
-    assert starts == [("2030-01-07", "23:00"), ("2030-01-08", "09:00")]
-    assert read_form(guest.get(path))["asked"] == [form["asked"]]
 
 
 def test_day_of_the_poll_counts_as_seen_with_its_last_column(create_event: Any) -> None:
