@@ -102,6 +102,7 @@ def test_cancellation_leaves_the_past_in_calendars(invitation, api_request, chan
     [email] = receive_emails()
     assert ("This series was canceled." if is_for_everyone else "no longer invited") in email[1]
     assert replay([*invitation, email]) == ["03-04T10:00", "03-18T10:00"]
+    assert b"DESCRIPTION" not in next(email[0].iter_attachments()).get_content()  # these meetings are not canceled
 
 
 def test_cancellation_before_the_first_meeting_removes_the_entry(change, api_request, receive_emails):
@@ -111,3 +112,28 @@ def test_cancellation_before_the_first_meeting_removes_the_entry(change, api_req
     api_request("DELETE", "/bookings/seminar")
 
     assert replay(emails + receive_emails()) == []
+
+
+def test_next_term_at_the_same_hour_leaves_the_last_one_in_calendars(invitation, change, travel, receive_emails):
+    travel("04-17T12:00")
+
+    change(at("05-06", "10:00"), until="2030-05-13", invite=[BEN])
+
+    [email] = receive_emails()
+    assert "new time" not in email[1]
+    assert replay([*invitation, email]) == [*regular(without=["03-11"]), "05-06T10:00", "05-13T10:00"]
+
+
+@pytest.mark.parametrize("is_for_everyone", [True, False])
+@pytest.mark.parametrize("day", DATES[:2])
+def test_late_cancellation_removes_the_meeting_that_has_begun_since(
+    change, api_request, travel, receive_emails, is_for_everyone, day
+):
+    change(invite=[BEN])
+    emails = receive_emails()
+    travel(f"{day}T08:00")
+    assert (api_request("DELETE", "/bookings/seminar") if is_for_everyone else change(invite=[])).status_code < 300
+
+    travel(f"{day}T11:00")
+
+    assert replay(emails + receive_emails()) == regular()[: DATES.index(day)]
