@@ -330,20 +330,28 @@ def skipping_part_id(change, travel):
     return part_id
 
 
-@pytest.mark.parametrize("slot", [FIRST, at("03-25", "10:00")], ids=["old start", "current start"])
 def test_request_that_restores_a_date_of_an_earlier_part_is_told_its_id(
-    skipping_part_id, change, api_request, read, agenda, slot
+    skipping_part_id, change, api_request, read, agenda
 ):
-    assert skipping_part_id in assert_problem(change(slot, ANN, RED), 400)["detail"]
+    assert skipping_part_id in assert_problem(change(FIRST, ANN, RED), 400)["detail"]
 
     api_request("PUT", f"/bookings/{skipping_part_id}", read(skipping_part_id) | {"skipped": []})
 
-    assert (change(slot, ANN, RED).status_code, agenda()) == (200, regular())
+    assert (change(FIRST, ANN, RED).status_code, agenda()) == (200, regular())
 
 
 @pytest.mark.usefixtures("skipping_part_id")
 def test_later_start_need_not_repeat_the_skipped_dates_of_an_earlier_part(change):
-    assert change(at("04-08", "10:00"), ANN, RED).status_code == 200
+    assert change(at("03-25", "10:00"), ANN, RED).status_code == 200
+
+
+def test_request_that_splits_a_series_cannot_also_restore_a_past_date(change, travel, agenda):
+    change(skipped=["2030-03-11"])
+    travel("03-20T12:00")
+
+    assert_problem(change(FIRST, ANN, RED), 400, "skipped: To restore 2030-03-11")
+
+    assert [change().status_code, change(FIRST, ANN, RED).status_code, agenda(BEN)] == [200, 200, HELD]
 
 
 def test_replaced_date_of_an_earlier_part_need_not_be_in_skipped(seminar, move, travel, change):
