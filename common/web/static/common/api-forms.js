@@ -27,8 +27,9 @@
 
   const isConfirmed = (form) => {
     const question = form.querySelector("[data-question]");
-    const value = question && form.elements[question.dataset.question].value.trim();
-    return !question || value < question.dataset.since || confirm(question.textContent);
+    if (!question) return true;
+    const { value, defaultValue } = form.elements[question.dataset.question];
+    return value === defaultValue || value.trim() < question.dataset.since || confirm(question.textContent);
   };
 
   const showFailure = (form, reason) => {
