@@ -10,6 +10,8 @@ from contextlib import contextmanager
 from http.client import HTTPMessage, parse_headers
 from typing import Any, NamedTuple, Self
 
+from tests.support.system.thread_server import ThreadServer
+
 HOST = "127.0.0.1"
 DRIP_SECONDS = 0.02
 DRIPS = 3000
@@ -108,17 +110,15 @@ class StubServer:
             connection.sendall(b" " * 65536)
 
     def __enter__(self) -> Self:
-        threading.Thread(target=self._server.serve_forever, args=(0.02,), daemon=True).start()
+        self._server.__enter__()
         return self
 
     def __exit__(self, *exc_info: object) -> None:
         self.over.set()
-        self._server.shutdown()
-        self._server.server_close()
+        self._server.__exit__(*exc_info)
 
 
-class _Server(socketserver.ThreadingTCPServer):
-    daemon_threads = True
+class _Server(ThreadServer):
     request_queue_size = 64
 
     def __init__(self, stub_server: StubServer, address: tuple[str, int]) -> None:

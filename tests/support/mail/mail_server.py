@@ -4,19 +4,20 @@ import socketserver
 import threading
 from email import message_from_bytes, policy
 from email.message import EmailMessage
-from typing import Any, Self
+
+from tests.support.system.thread_server import ThreadServer
 
 HOST = "127.0.0.1"
 
 
-class MailServer(socketserver.ThreadingTCPServer):
+class MailServer(ThreadServer):
     """Stores the emails that it accepts. `replies` overrides the default reply to commands with a given prefix.
 
     An empty reply closes the connection. The "." that ends a message gets its reply only while
     `is_responsive` is set.
     """
 
-    daemon_threads = allow_reuse_address = True
+    allow_reuse_address = True
 
     def __init__(self) -> None:
         super().__init__((HOST, 0), _SMTPHandler)
@@ -31,14 +32,6 @@ class MailServer(socketserver.ThreadingTCPServer):
         mails = self.mails[:]
         del self.mails[: len(mails)]  # in place, because a handler may be about to append to this list
         return mails
-
-    def __enter__(self) -> Self:
-        threading.Thread(target=self.serve_forever, args=[0.01]).start()
-        return self
-
-    def __exit__(self, *exc_info: Any) -> None:
-        self.shutdown()
-        self.server_close()
 
 
 class _SMTPHandler(socketserver.StreamRequestHandler):
