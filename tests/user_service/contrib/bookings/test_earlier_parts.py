@@ -374,3 +374,11 @@ def test_new_time_for_an_old_earlier_part_is_told_the_limit(part_id, api_request
     response = api_request("PUT", f"/bookings/{part_id}", read(part_id) | at("03-04"))
 
     assert "over 30 days past" in assert_problem(response, 400)["detail"]
+
+
+def test_replaced_date_that_has_followed_another_weekday_need_not_be_in_skipped(seminar, move, travel, change):
+    move("03-11", at("03-12"))
+    change(at("03-07"))
+    travel("03-20T12:00")
+
+    assert [change(at("03-07"), ANN, RED).status_code for _ in range(2)] == [200, 200]
