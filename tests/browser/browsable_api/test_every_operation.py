@@ -461,6 +461,7 @@ def test_every_operation_follows_the_rules_of_the_browsable_api(browser: Browser
         console = chromium.ErrorCollector(context, tuple(system.urls.values()))
         if token:
             context.add_cookies([{"name": SESSION_COOKIE, "value": token, "url": system.users}])
+        context.on("dialog", lambda dialog: dialog.accept())  # the example of `start` cancels dates of the series
         walk = Walk(system, context.new_page(), token)
         walk.run()
 
