@@ -14,7 +14,7 @@ import threading
 import time
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
-from multiprocessing.connection import Connection
+from multiprocessing.connection import Connection, wait
 from typing import Any
 
 import orjson
@@ -31,6 +31,8 @@ MAX_RESULT_BYTES = 64 << 20
 
 _CONTEXT = multiprocessing.get_context("forkserver")
 _CONTEXT.set_forkserver_preload(["user_service.contrib.calendars.sandbox.preload"])
+# Starting a process polls those of all threads. It must not read an exit code twice, or a descriptor that is reused.
+_PROCESS_LOCK = threading.Lock()
 _INTERRUPTED_EXIT_CODES = {
     None,  # it has not started, or not exited yet
     255,  # the fork server has died
@@ -71,23 +73,27 @@ def run_in_sandbox(
     watchdog = threading.Timer(timeout + GRACE_SECONDS, process.kill)
     try:
         with receiver, sender:
-            process.start()
+            with _PROCESS_LOCK:
+                process.start()
             watchdog.start()
             sender.close()
             error, value, files = _receive_result(receiver)
     except EOFError, LookupError, OSError, TypeError, ValueError:  # it died, or its result is invalid or too large
         if process.pid:
-            process.join(GRACE_SECONDS)
-        if interruption and process.exitcode in _INTERRUPTED_EXIT_CODES:
+            wait([process.sentinel], GRACE_SECONDS)
+        with _PROCESS_LOCK:
+            exit_code = process.exitcode
+        if interruption and exit_code in _INTERRUPTED_EXIT_CODES:
             raise interruption from None
-        limit = _get_exceeded_time_limit(process.exitcode, timeout, watchdog_fired=not watchdog.is_alive())
+        limit = _get_exceeded_time_limit(exit_code, timeout, watchdog_fired=not watchdog.is_alive())
         raise error_class(format_time_limit_error(limit) if limit else "It cannot be read.") from None
     finally:
         watchdog.cancel()
         if process.pid:
             process.kill()
-            process.join()
-            process.close()
+            wait([process.sentinel])
+            with _PROCESS_LOCK:
+                process.close()
     if error:
         raise error
     return value, files

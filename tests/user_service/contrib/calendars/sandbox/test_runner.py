@@ -5,6 +5,8 @@ import signal
 import subprocess
 import sys
 import time
+from concurrent.futures import ThreadPoolExecutor
+from multiprocessing import connection
 from pathlib import Path
 from typing import Any
 
@@ -39,6 +41,26 @@ def test_hanging_task_is_terminated() -> None:
 def test_unexpected_error_is_reported_without_its_text() -> None:
     with pytest.raises(RetryableSyncError, match=r"^It cannot be read \(ValueError\)\.$"):
         runner.run_in_sandbox(30, RetryableSyncError, fail)
+
+
+@pytest.mark.long
+def test_tasks_of_several_threads_do_not_disturb_each_other(monkeypatch: pytest.MonkeyPatch) -> None:
+    """On a busy machine, a thread can pause while `multiprocessing` polls the process of another one."""
+    wait = connection.wait
+
+    def pause_and_wait(descriptors: Any, timeout: float | None = None) -> Any:
+        if timeout == 0:
+            before = os.fstat(descriptors[0])
+            time.sleep(0.05)
+            assert os.path.samestat(before, os.fstat(descriptors[0])), "another thread has reused the descriptor"
+        return wait(descriptors, timeout)
+
+    def echo(number: int) -> Any:
+        return runner.run_in_sandbox(30, RetryableSyncError, tuple, (number, ()))[0]
+
+    monkeypatch.setattr(connection, "wait", pause_and_wait)
+    with ThreadPoolExecutor(4) as pool:
+        assert list(pool.map(echo, range(20))) == list(range(20))
 
 
 @pytest.mark.long
