@@ -81,7 +81,8 @@ class Compose:
         try:
             yield
         finally:
-            self.up()
+            # `up` gives up at once on a container that depends on this one, and is unhealthy until its next check.
+            eventually(lambda: self("up", "--detach", "--wait", check=False).returncode == 0, "health", seconds=120)
 
     @contextmanager
     def frozen(self, service: str) -> Iterator[None]:
