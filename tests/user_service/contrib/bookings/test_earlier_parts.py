@@ -376,9 +376,61 @@ def test_new_time_for_an_old_earlier_part_is_told_the_limit(part_id, api_request
     assert "over 30 days past" in assert_problem(response, 400)["detail"]
 
 
-def test_replaced_date_that_has_followed_another_weekday_need_not_be_in_skipped(seminar, move, travel, change):
+@pytest.fixture
+def followed_replacement(seminar, move, travel, change):
+    """Monday, 11 March was replaced. Then the series moved to Thursdays, and that date has passed."""
     move("03-11", at("03-12"))
     change(at("03-07"))
     travel("03-20T12:00")
 
+
+@pytest.mark.usefixtures("followed_replacement")
+def test_replaced_date_that_has_followed_another_weekday_need_not_be_in_skipped(change):
     assert [change(at("03-07"), ANN, RED).status_code for _ in range(2)] == [200, 200]
+
+
+@pytest.mark.usefixtures("followed_replacement")
+def test_replacement_keeps_its_date_when_that_becomes_part_of_the_past(change, move, read):
+    before = read()["replacements"], read("moved")["replacement_for"]
+    assert before[1]["date"] == "2030-03-14"
+
+    [part_id] = change(at("03-07"), ANN, RED).json()["earlier_parts"]
+
+    assert (read()["replacements"], read("moved")["replacement_for"]) == before
+    assert read(part_id)["replacements"] == before[0]
+    assert move("03-14", at("03-12")).status_code == 200
+
+
+def test_replacement_that_has_followed_to_an_earlier_weekday_stays_in_the_past(move, travel, change):
+    change(at("03-07"))
+    move("03-14", at("03-27"))
+    change(at("03-04"))
+    travel("03-12T12:00")
+
+    first, repeated = (change(at("03-07"), ANN, RED) for _ in range(2))
+
+    assert (first.json()["replacements"], first.json()["skipped"]) == ([{"id": "moved", "date": "2030-03-11"}], [])
+    assert repeated["ETag"] == first["ETag"]
+
+
+def test_end_before_a_followed_date_cancels_its_replacement(seminar, move, travel, change, agenda):
+    move("03-11", at("03-27"))
+    change(at("03-07"))
+    travel("03-20T12:00")
+
+    assert change(at("03-07"), ANN, RED, until="2030-03-07").status_code == 200
+
+    assert agenda() == ["03-07T10:30"]
+
+
+def test_rhythm_of_an_earlier_part_does_not_hide_a_restored_date(change, move, travel):
+    change(repeat="fortnightly")
+    travel("03-05T12:00")
+    change(at("03-11", "10:00"), repeat="fortnightly")
+    assert move("03-25", at("03-26")).status_code == 201
+    change(at("03-11", "10:00"), skipped=["2030-04-01"])
+    travel("04-10T12:00")
+
+    response = change(at("03-11", "10:00"), ANN, RED)
+
+    assert_problem(response, 400, "skipped: To restore 2030-04-01, send that change first")
