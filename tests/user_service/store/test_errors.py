@@ -34,7 +34,7 @@ from user_service.store.errors import translate_error
             "The user executing the script can't run this command or subcommand",
             "The Redis user has no permission to run a required command",
         ),
-        ("WRONGTYPE Operation against a key", "Redis cannot be reached"),
+        ("WRONGTYPE Operation against a key", "Redis has rejected the request."),
     ],
 )
 def test_errors_of_all_redis_versions_are_explained(text: str, detail: str) -> None:
