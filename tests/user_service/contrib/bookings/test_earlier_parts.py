@@ -434,3 +434,22 @@ def test_rhythm_of_an_earlier_part_does_not_hide_a_restored_date(change, move, t
     response = change(at("03-11", "10:00"), ANN, RED)
 
     assert_problem(response, 400, "skipped: To restore 2030-04-01, send that change first")
+
+
+def test_replaced_date_does_not_hide_a_restored_one_in_its_fortnight(seminar, change, move, travel):
+    move("03-11", at("03-12"))
+    change(repeat="fortnightly", skipped=["2030-03-18"])
+    travel("03-20T12:00")
+
+    response = change(FIRST, ANN, RED, repeat="fortnightly")
+
+    assert_problem(response, 400, "skipped: To restore 2030-03-18, send that change first")
+
+
+def test_date_that_is_replaced_in_a_corrected_part_need_not_be_in_skipped(seminar, change, move, travel, book):
+    move("03-11", at("03-12"))
+    travel("03-20T12:00")
+    [part_id] = change(at("03-05"), skipped=["2030-03-12"]).json()["earlier_parts"]
+    assert book(part_id, at("03-05"), repeat="weekly", until="2030-03-19").status_code == 200
+
+    assert change(at("03-05")).status_code == 200
