@@ -453,3 +453,25 @@ def test_date_that_is_replaced_in_a_corrected_part_need_not_be_in_skipped(semina
     assert book(part_id, at("03-05"), repeat="weekly", until="2030-03-19").status_code == 200
 
     assert change(at("03-05")).status_code == 200
+
+
+def test_upcoming_replacement_keeps_its_own_date_through_a_split(seminar, change, move, travel, read):
+    move("03-25", at("03-26"))
+    change(at("03-07"))
+    travel("03-20T12:00")
+    change(at("03-07"), ANN, RED)
+
+    change(at("03-21"), ANN, RED, repeat="fortnightly")  # it has no date in that week
+
+    assert read()["replacements"] == [{"id": "moved", "date": "2030-03-25"}]
+
+
+def test_part_does_not_list_an_older_part_that_ends_on_its_first_date(seminar, change, travel, read, api_request):
+    travel("03-18T12:00")
+    api_request("DELETE", "/bookings/seminar")
+    change(at("03-18", "15:00"))
+    travel("03-27T12:00")
+
+    _, newer_id = change(at("03-18", "15:00"), ANN, RED).json()["earlier_parts"]
+
+    assert "earlier_parts" not in read(newer_id)
