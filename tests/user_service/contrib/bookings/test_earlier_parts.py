@@ -475,3 +475,30 @@ def test_part_does_not_list_an_older_part_that_ends_on_its_first_date(seminar, c
     _, newer_id = change(at("03-18", "15:00"), ANN, RED).json()["earlier_parts"]
 
     assert "earlier_parts" not in read(newer_id)
+
+
+def test_corrected_part_keeps_its_replaced_first_date_skipped(seminar, change, move, travel, book, agenda):
+    move("03-04", at("03-05"))
+    travel("03-20T12:00")
+    [part_id] = change(FIRST, ANN, RED).json()["earlier_parts"]
+
+    assert book(part_id, FIRST, ANN, RED, repeat="weekly", until="2030-03-18").status_code == 200
+
+    assert agenda() == ["03-05T10:30", *regular(without=["03-04"])]
+
+
+@pytest.mark.usefixtures("seminar")
+def test_replaced_date_stays_skipped_on_the_last_day_of_an_older_part(change, move, travel, book, agenda, api_request):
+    travel("03-18T12:00")
+    api_request("DELETE", "/bookings/seminar")
+    change(at("03-18", "15:00"))
+    move("03-18", at("03-19"))
+    expected = agenda()
+
+    assert change(at("03-18", "15:00")).status_code == 200
+    assert agenda() == expected
+
+    travel("03-27T12:00")
+    _, part_id = change(at("03-18", "15:00"), ANN, RED).json()["earlier_parts"]
+    assert book(part_id, at("03-18", "15:00"), repeat="weekly", until="2030-03-25").status_code == 200
+    assert agenda() == expected
