@@ -502,3 +502,31 @@ def test_replaced_date_stays_skipped_on_the_last_day_of_an_older_part(change, mo
     _, part_id = change(at("03-18", "15:00"), ANN, RED).json()["earlier_parts"]
     assert book(part_id, at("03-18", "15:00"), repeat="weekly", until="2030-03-25").status_code == 200
     assert agenda() == expected
+
+
+def test_split_also_takes_a_replacement_that_was_made_after_its_request_began(seminar, change, move, travel, agenda):
+    travel("03-12T12:00:05")
+    move("03-11", at("03-27"))
+    travel("03-12T12:00:00")
+
+    change(at("03-14"), ANN, RED)
+
+    assert "03-14T10:30" in agenda()
+
+
+@pytest.fixture
+def part_with_first_date(seminar, change, move, travel, api_request):
+    """The first date was replaced, and that replacement was canceled before the split."""
+    move("03-04", at("03-05"))
+    api_request("DELETE", "/bookings/moved")
+    travel("03-20T12:00")
+    [part_id] = change(at("03-11", "10:00"), ANN, RED, skipped=["2030-03-04"]).json()["earlier_parts"]
+    return part_id
+
+
+def test_first_date_is_restored_in_its_part_once_its_replacement_is_canceled(part_with_first_date, book, agenda):
+    start = at("03-11", "10:00")
+
+    assert book(part_with_first_date, start, repeat="weekly", until="2030-03-18", skipped=[]).status_code == 200
+
+    assert agenda() == regular()
