@@ -14,6 +14,7 @@ from tests.support.system.commands import call, call_json
 from user_service.contrib.meetings.tasks import sync_stalled_reservations
 
 HELD, REST = regular()[:3], regular()[3:]
+AFTERNOON = at("03-18", "15:00")
 
 
 @pytest.fixture
@@ -209,9 +210,7 @@ def test_delete_keeps_what_has_begun_until_that_is_deleted_too(api_request, trav
 
 
 @pytest.mark.usefixtures("seminar")
-@pytest.mark.parametrize(
-    ("slot", "rest"), [(FIRST, REST), (at("03-18", "15:00"), [f"{day}T15:00" for day in DATES[2:]])]
-)
+@pytest.mark.parametrize(("slot", "rest"), [(FIRST, REST), (AFTERNOON, [f"{day}T15:00" for day in DATES[2:]])])
 def test_booking_the_id_again_doubles_no_held_meeting_and_loses_no_upcoming_one(
     api_request, change, travel, agenda, slot, rest
 ):
@@ -469,10 +468,10 @@ def test_upcoming_replacement_keeps_its_own_date_through_a_split(seminar, change
 def test_part_does_not_list_an_older_part_that_ends_on_its_first_date(seminar, change, travel, read, api_request):
     travel("03-18T12:00")
     api_request("DELETE", "/bookings/seminar")
-    change(at("03-18", "15:00"))
+    change(AFTERNOON)
     travel("03-27T12:00")
 
-    _, newer_id = change(at("03-18", "15:00"), ANN, RED).json()["earlier_parts"]
+    _, newer_id = change(AFTERNOON, ANN, RED).json()["earlier_parts"]
 
     assert "earlier_parts" not in read(newer_id)
 
@@ -491,16 +490,16 @@ def test_corrected_part_keeps_its_replaced_first_date_skipped(seminar, change, m
 def test_replaced_date_stays_skipped_on_the_last_day_of_an_older_part(change, move, travel, book, agenda, api_request):
     travel("03-18T12:00")
     api_request("DELETE", "/bookings/seminar")
-    change(at("03-18", "15:00"))
+    change(AFTERNOON)
     move("03-18", at("03-19"))
     expected = agenda()
 
-    assert change(at("03-18", "15:00")).status_code == 200
+    assert change(AFTERNOON).status_code == 200
     assert agenda() == expected
 
     travel("03-27T12:00")
-    _, part_id = change(at("03-18", "15:00"), ANN, RED).json()["earlier_parts"]
-    assert book(part_id, at("03-18", "15:00"), repeat="weekly", until="2030-03-25").status_code == 200
+    _, part_id = change(AFTERNOON, ANN, RED).json()["earlier_parts"]
+    assert book(part_id, AFTERNOON, repeat="weekly", until="2030-03-25").status_code == 200
     assert agenda() == expected
 
 
@@ -530,3 +529,100 @@ def test_first_date_is_restored_in_its_part_once_its_replacement_is_canceled(par
     assert book(part_with_first_date, start, repeat="weekly", until="2030-03-18", skipped=[]).status_code == 200
 
     assert agenda() == regular()
+
+
+@pytest.fixture
+def booked_again(seminar, change, travel, api_request):
+    """The series was canceled after its third meeting, and booked again for that afternoon."""
+    travel("03-18T12:00")
+    api_request("DELETE", "/bookings/seminar")
+    travel("03-18T12:05")
+    assert change(AFTERNOON).status_code == 201
+
+
+@pytest.mark.usefixtures("booked_again")
+@pytest.mark.parametrize("time", ["03-18T13:00", "03-20T12:00"])
+def test_date_on_the_last_day_of_a_part_can_be_restored(change, travel, agenda, time):
+    expected = agenda()
+    change(at("03-11", "15:00"), skipped=["2030-03-18"])
+    assert "03-18T15:00" not in agenda()
+    travel(time)
+
+    for _ in range(2):
+        assert (change(AFTERNOON).status_code, agenda()) == (200, expected)
+
+
+@pytest.mark.usefixtures("booked_again")
+@pytest.mark.parametrize("start", [AFTERNOON, {}], ids=["old start", "start as read"])
+def test_replaced_date_on_the_last_day_of_a_part_can_be_restored(move, api_request, read, agenda, start):
+    expected = agenda()
+    move("03-18", at("03-19"))
+    api_request("DELETE", "/bookings/moved")
+
+    api_request("PUT", "/bookings/seminar", read() | start | {"skipped": []})
+
+    assert agenda() == expected
+
+
+@pytest.mark.usefixtures("booked_again")
+def test_restored_date_does_not_double_the_meeting_of_a_part(change, agenda):
+    change(at("03-11", "15:00"), skipped=["2030-03-18"])
+
+    assert (change(at("03-18", "10:00")).status_code, agenda()) == (200, regular())
+
+
+@pytest.mark.usefixtures("begun")
+def test_skipping_and_restoring_a_date_that_the_series_never_had_adds_no_meeting(change, agenda):
+    change(at("03-07"))
+    expected = agenda()
+    change(at("03-07"), skipped=["2030-03-21"])
+
+    assert (change(at("03-07")).status_code, agenda()) == (200, expected)
+
+
+@pytest.mark.parametrize("is_canceled", [False, True])
+def test_date_that_was_restored_in_its_part_is_not_held_again_later_that_day(
+    change, travel, api_request, read, agenda, is_canceled
+):
+    change(skipped=["2030-03-18"])
+    travel("03-18T12:00")
+    if is_canceled:
+        api_request("DELETE", "/bookings/seminar")
+    [part_id] = change(at("03-04", "15:00"), skipped=["2030-03-18"]).json()["earlier_parts"]
+    api_request("PUT", f"/bookings/{part_id}", read(part_id) | {"skipped": []})
+
+    assert change(at("03-04", "15:00")).status_code == 200
+
+    assert agenda()[:4] == [*HELD, "03-25T15:00"]
+
+
+@pytest.mark.usefixtures("booked_again")
+@pytest.mark.parametrize("is_canceled", [False, True])
+def test_start_of_a_series_that_was_booked_again_can_return_to_the_last_day_of_its_part(
+    change, api_request, agenda, is_canceled
+):
+    expected = agenda()
+    change(at("03-25", "15:00"))
+    if is_canceled:
+        api_request("DELETE", "/bookings/seminar")
+
+    for _ in range(2):
+        change(AFTERNOON)
+        assert agenda() == expected
+
+
+@pytest.mark.usefixtures("booked_again")
+def test_start_on_the_last_day_of_a_part_adds_no_past_meeting(change, travel, agenda):
+    change(at("03-25", "15:00"))
+    expected = agenda()
+    travel("03-18T15:00")
+
+    assert (change(AFTERNOON).status_code, agenda()) == (200, expected)
+
+
+@pytest.mark.usefixtures("seminar")
+def test_repeat_of_a_request_that_ended_a_series_does_not_book_it_again(change, travel, agenda):
+    travel("03-18T12:00")
+
+    for _ in range(2):
+        assert (change(AFTERNOON, until="2030-03-18").status_code, agenda()) == (200, HELD)
