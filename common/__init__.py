@@ -1,3 +1,3 @@
 """Code that all services share."""
 
-__version__ = "2.3"
+__version__ = "2.4"

@@ -48,10 +48,12 @@ def record(name: str, client: redis.Redis, url: str) -> None:
 
 
 def _fetch_responses(client: redis.Redis, url: str) -> str:
-    """Return the responses about all users and events as JSON, with one line for each path."""
+    """Return the responses about all users, events and bookings as JSON, with one line for each path."""
     users = requests.get(f"{url}/users?limit=1000", timeout=30).json()["results"]
     paths = [f"/users/{quote(user['email'], safe='@')}{detail}" for user in users for detail in DETAILS]
     paths += sorted(f"/events/{key.decode().rpartition(':')[2]}" for key in client.scan_iter("event:*"))
+    bookings = requests.get(f"{url}/bookings?start=2000-01-01&limit=1000", timeout=30).json()["results"]
+    paths += sorted(f"/bookings/{quote(booking['id'], safe='')}" for booking in bookings if booking["id"])
     lines = []
     for path in ("/users?limit=1000", *paths):
         response = requests.get(url + path, timeout=30)

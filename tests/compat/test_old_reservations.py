@@ -1,4 +1,4 @@
-"""The previous release does not read the history of reservations. Neither a rollback nor the next upgrade loses any."""
+"""The worker moves the old reservations of 2.2 to the history, which the previous release shares with this one."""
 
 import os
 import subprocess
@@ -11,6 +11,7 @@ from tests.support.system.releases import PREVIOUS_RELEASE, OldService, run_comm
 from tests.support.system.servers import ROOT, Redis, Service
 from user_service.store import keys
 
+RELEASE_2_2 = "c269c7cc"
 ROOM = "room0@example.org"
 PAST_VISITS = ["visit-0", "visit-1", "visit-2", "visit-3"]  # 100 days apart. The last has just ended
 
@@ -27,7 +28,7 @@ def list_visits(service):
 
 @pytest.mark.long
 def test_old_bookings_outlast_a_rollback_and_the_next_upgrade(tmp_path):
-    code = unpack_release(PREVIOUS_RELEASE, tmp_path / "old")
+    code, older = unpack_release(PREVIOUS_RELEASE, tmp_path / "old"), unpack_release(RELEASE_2_2, tmp_path / "older")
     with (
         Redis(tmp_path) as redis,
         redis.client() as client,
@@ -36,10 +37,10 @@ def test_old_bookings_outlast_a_rollback_and_the_next_upgrade(tmp_path):
     ):
         env = os.environ | {"DJANGO_SETTINGS_MODULE": "user_service.settings", "REDIS_URL": redis.url}
         fill = [sys.executable, "-m", "tests.benchmarks.history_data", "1", "1", str(len(PAST_VISITS)), "0"]
-        subprocess.run(fill, cwd=code, env=env, check=True)
+        subprocess.run(fill, cwd=older, env=env, check=True)
 
         run_command(ROOT, "run_worker", "--once", REDIS_URL=redis.url)
-        assert (list_visits(new), list_visits(old)) == (PAST_VISITS, PAST_VISITS[-1:])
+        assert list_visits(new) == list_visits(old) == PAST_VISITS
 
         run_command(code, "run_worker", "--once", REDIS_URL=redis.url)
         assert list_visits(new) == list_visits(old) == PAST_VISITS

@@ -1,4 +1,4 @@
-"""The worker links the replacements of the previous release, which in turn keeps the links of this one."""
+"""The worker links the replacements of 2.2, and the previous release keeps the links of this one."""
 
 import json
 from datetime import UTC, datetime, timedelta
@@ -16,6 +16,8 @@ from user_service.contrib.meetings.identifiers import derive_booking_event_id
 from user_service.store import keys
 
 pytestmark = pytest.mark.long
+
+RELEASE_2_2 = "c269c7cc"
 
 
 def send(service, method, path, body=None):
@@ -45,21 +47,20 @@ def system(tmp_path):
         yield old, new, server.url
 
 
-def test_worker_links_a_replacement_whose_date_is_still_skipped(system):
-    old, new, redis_url = system
-    book(old, "seminar", FIRST, **SEMINAR)
-    book(old, "moved", at("03-12"), booking="seminar", replaces="2030-03-11")
-    book(old, "restored", at("03-19"), booking="seminar", replaces="2030-03-18")
-    book(old, "seminar", FIRST, **SEMINAR, skipped=["2030-03-11"])
+def test_worker_links_a_replacement_of_2_2_whose_date_is_still_skipped(system, tmp_path):
+    _, new, redis_url = system
+    with OldService(unpack_release(RELEASE_2_2, tmp_path / "older"), "user-service", REDIS_URL=redis_url) as older:
+        book(older, "seminar", FIRST, **SEMINAR)
+        book(older, "moved", at("03-12"), booking="seminar", replaces="2030-03-11")
+        book(older, "restored", at("03-19"), booking="seminar", replaces="2030-03-18")
+        book(older, "seminar", FIRST, **SEMINAR, skipped=["2030-03-11"])
 
     assert commands.run("user_service", "run_worker", "--once", REDIS_URL=redis_url).code == 0
-    book(old, "seminar", FIRST, **SEMINAR, skipped=["2030-03-11"], place="Hall")
-    book(old, "moved", at("03-13"))
 
     assert send(new, "GET", "/bookings/seminar")["replacements"] == [{"id": "moved", "date": "2030-03-11"}]
     assert send(new, "GET", "/bookings/moved")["replacement_for"] == {"id": "seminar", "date": "2030-03-11"}
     send(new, "DELETE", "/bookings/seminar")
-    assert list_ids(old) == ["restored"]
+    assert list_ids(new) == ["restored"]
 
 
 def test_previous_release_lists_an_earlier_part_and_keeps_its_links(system):
@@ -77,18 +78,6 @@ def test_previous_release_lists_an_earlier_part_and_keeps_its_links(system):
     assert send(new, "GET", f"/bookings/{part_id}")["earlier_part_of"] == "seminar"
     assert book(new, "seminar", slot, **rule, attendees=[BEN])["earlier_parts"] == [part_id]
     assert list_ids(new) == [part_id, "seminar"]
-
-
-def test_repeat_completes_a_replacement_whose_date_the_previous_release_has_not_skipped(system):
-    old, new, _ = system
-    book(old, "seminar", FIRST, **SEMINAR)
-    book(old, "moved", at("03-12"), booking="seminar", replaces="2030-03-11")
-    book(old, "seminar", FIRST, **SEMINAR)  # as if that request had died before its second write
-
-    book(new, "moved", at("03-12"), booking="seminar", replaces="2030-03-11")
-
-    series = send(new, "GET", "/bookings/seminar")
-    assert (series["skipped"], series["replacements"]) == (["2030-03-11"], [{"id": "moved", "date": "2030-03-11"}])
 
 
 def test_ended_series_keeps_its_links_beside_the_previous_release(system):

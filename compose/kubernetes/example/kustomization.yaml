@@ -8,10 +8,10 @@ resources:
 
 # Replace REGISTRY. Leave each `name` as it is: it selects the image. The worker has the image of user-service.
 images:
-  - {name: registry.example.org/w2meet/user-service, newName: REGISTRY/user-service, newTag: "2.3"}
-  - {name: registry.example.org/w2meet/availability-service, newName: REGISTRY/availability-service, newTag: "2.3"}
-  - {name: registry.example.org/w2meet/suggestion-service, newName: REGISTRY/suggestion-service, newTag: "2.3"}
-  - {name: registry.example.org/w2meet/gateway, newName: REGISTRY/gateway, newTag: "2.3"}
+  - {name: registry.example.org/w2meet/user-service, newName: REGISTRY/user-service, newTag: "2.4"}
+  - {name: registry.example.org/w2meet/availability-service, newName: REGISTRY/availability-service, newTag: "2.4"}
+  - {name: registry.example.org/w2meet/suggestion-service, newName: REGISTRY/suggestion-service, newTag: "2.4"}
+  - {name: registry.example.org/w2meet/gateway, newName: REGISTRY/gateway, newTag: "2.4"}
   - {name: redis, newTag: 7-alpine}
 
 # Add your settings (common/manual/operating/settings.md), except secrets. The files ../base/*.env have the defaults.

@@ -12,7 +12,7 @@ from tests.support.system.commands import command
 from tests.support.system.servers import ROOT, TIMEOUT_SECONDS, Service, System
 
 # The only release that has to run beside this one: a rolling upgrade and a rollback span one release.
-PREVIOUS_RELEASE = "c269c7cc"
+PREVIOUS_RELEASE = "700af2ba"
 
 
 class OldService(Service):
