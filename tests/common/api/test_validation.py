@@ -298,10 +298,14 @@ def test_query_may_separate_emails_by_commas(client: APIClient) -> None:
     assert client.get(f"/echo?{query}").json()["emails"] == ['"x,y"@b.cd', "a@b.cd", "c@b.cd"]
 
 
-def test_error_about_brackets_names_the_parameter_to_use(client: APIClient) -> None:
-    response = client.get("/echo?text[]=a")
+@pytest.mark.parametrize("name", ["text[]", "text[0]", "emails[0]", "emails[0][email]", "emails[0]email"])
+def test_error_about_brackets_names_the_parameter_to_use(client: APIClient, name: str) -> None:
+    plain_name = name.partition("[")[0]
 
-    assert response.json()["errors"] == [{"field": "text[]", "message": "Write text, without [].", "code": "unknown"}]
+    response = client.get("/echo", {name: "a"} | ({} if plain_name == "text" else {"text": "a"}))
+
+    message = f"Write {plain_name}, without []."
+    assert response.json()["errors"] == [{"field": name, "message": message, "code": "unknown"}]
 
 
 @pytest.mark.parametrize(("depth", "code"), [(MAX_DEPTH, "invalid"), (MAX_DEPTH + 1, "parse-error")])
