@@ -242,6 +242,8 @@ def complete_operations(result: dict[str, Any], **kwargs: Any) -> dict[str, Any]
             parameters.sort(key=lambda parameter: _LOCATION_ORDER.index(parameter["in"]))
             for parameter in parameters:
                 key = (parameter["in"], parameter["name"])
+                if parameter["schema"].get("type") == "array":
+                    parameter["explode"] = True  # the default, but without it, older generators join the items
                 if key in _PARAMETER_EXAMPLES:
                     parameter["example"] = _PARAMETER_EXAMPLES[key]
                 if method == "get" and parameter["name"] == _IF_NONE_MATCH:
