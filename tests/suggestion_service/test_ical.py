@@ -10,7 +10,7 @@ import pytest
 from suggestion_service import formatting
 from tests.support.api.problems import CONTENT_TYPE, assert_problem
 from tests.support.calendars import ical_parsers
-from tests.support.scheduling.queries import FUTURE_WEEK
+from tests.support.scheduling.queries import FUTURE_WEEK, put_resource
 from tests.support.system.commands import run
 from tests.support.system.servers import Service
 from tests.support.users.factories import ALWAYS, StoreUser
@@ -234,6 +234,40 @@ def test_calendar_with_too_many_names_returns_400(store_user, availability, clie
     assert subset.text.count("ROLE=REQ-PARTICIPANT") == 201 * 49
     del query["organizer"]
     assert client.post("/suggestions?format=ics", query, format="json").text.count("BEGIN:VEVENT") == 50
+
+
+def test_series_lists_the_dates_that_each_attendee_misses(two_attendees, store_user, users, client):
+    ann, bob = two_attendees
+    cy, never = store_user("cy", "monday 09-12"), store_user("never")
+    for email, day in [(bob, "07"), (cy, "14"), (cy, "28"), (ann, "21"), (bob, "21"), (cy, "21")]:
+        put_resource(users, email, f"overrides/2030-01-{day}", {"intervals": []})
+    query = {"attendees": [ann, bob, cy, never], "repeat": "weekly", "start": "2030-01-07", "end": "2030-02-05"}
+
+    (event,) = events(client.get("/suggestions", {**query, "format": "ics"}).text)
+
+    assert event.description.value.splitlines() == [
+        f"Not free: {never}",
+        f"{bob} misses: 2030-01-07",
+        f"{cy} misses: 2030-01-14, 2030-01-28",
+    ]
+    assert "@" not in client.get("/suggestions", {**query, "format": "ics", "names": "false"}).text
+
+
+@pytest.mark.long
+def test_file_with_too_many_missed_dates_counts_who_misses_some(two_attendees, client):
+    visitors = [f"user{number}@example.org" for number in range(200)]
+    fields = {"name": "Somebody", "week": "0" * 42, "overrides": {"2030-01-07": "ffffff"}}
+    lines = [json.dumps({"email": email, **fields}) for email in visitors]
+    assert run("user_service", "import_users", "-", stdin="\n".join(lines)).code == 0
+    query = {"attendees": two_attendees + visitors, "names": True, "repeat": "weekly", "start": "2030-01-07"}
+
+    year, half_year = (
+        client.post("/suggestions?format=ics", query | {"end": end}, format="json")
+        for end in ("2031-01-01", "2030-07-01")
+    )
+
+    assert events(year.text)[0].description.value == "Attendees who miss some dates: 200"
+    assert events(half_year.text)[0].description.value.count("2030-") == 200 * 24
 
 
 @pytest.mark.parametrize("params", [{"format": "ics"}, {}])
