@@ -228,9 +228,11 @@ def _fix_calendar(values: dict[str, Any]) -> None:
 
 
 def _fix_booking_in_query(values: dict[str, Any]) -> None:
-    """Remove the booking from a query about an event, which has its own participants."""
+    """Remove the booking from a query about an event, which has its own participants. Make `replaces` a date."""
     if "event" in values:
         values.pop("booking", None)
+    if "replaces" in values:
+        values["replaces"] = "2030-01-07"
 
 
 def _fix_attendees(values: dict[str, Any]) -> None:

@@ -118,10 +118,10 @@ def test_date_of_a_series_is_moved_by_a_replacement(client, get_links, store_use
     slot = {"start": "2030-01-07T09:00:00Z", "end": "2030-01-07T10:00:00Z"}
     series = {"title": "Class", "attendees": [ann], **slot, "repeat": "weekly", "until": "2030-01-21"}
     requests.put(f"{users.url}/bookings/class", json=series, timeout=30).raise_for_status()
-    query = {"attendees": ann, "booking": "class", "replaces": "2030-01-14", "start": "2030-01-14"}
+    query = {"attendees": ann, "booking": "class", "replaces": "2030-01-14", "start": "2030-01-14T10:30"}
 
     moved = submit_form(get_links(**query)["Move here"])
 
-    assert (moved["title"], moved["start"]) == ("Class", "2030-01-14T10:00:00Z")
+    assert (moved["title"], moved["start"]) == ("Class", "2030-01-14T09:30:00Z")
     assert moved["replacement_for"] == {"id": "class", "date": "2030-01-14"}
-    assert "replaces" not in read_text_area(client.get("/suggestions", query, headers=HTML), "_content")
+    assert "replaces" in read_text_area(client.get("/suggestions", WINDOW | query, headers=HTML), "_content")

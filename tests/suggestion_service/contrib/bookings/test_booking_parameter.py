@@ -46,8 +46,41 @@ def test_next_session_is_not_an_alternative(suggest, store_user):
     assert summarize_alternatives(result) == [("monday 10:00-11:00", [email("absent")])]
 
 
-def test_search_for_a_series_frees_its_dates(suggest):
-    result = suggest(CLIENT, THERAPIST, booking="therapy", repeat="weekly", start="2030-01-07", duration=180)
+def test_replaced_date_is_offered_with_a_free_colleague(client, store_user, users, availability, book):
+    put_resource(users, THERAPIST, "overrides/2030-01-14", {"intervals": []})
+    sam = store_user("sam", "monday 09-10")
+    query = {"attendees": [CLIENT], "pools": [{"attendees": [THERAPIST, sam]}], "start": "2030-01-14", **REPLACES}
+
+    [found] = client.post("/suggestions", query, format="json").json()["suggestions"]
+
+    assert (found["start"][:16], found["available"]) == (SESSION["start"], [CLIENT, sam])
+    assert book("substitute", found["available"], **REPLACES, **SESSION) == 201
+
+
+@pytest.mark.parametrize(("day", "freed"), [("2030-01-14", ["2030-01-14"]), ("2030-01-15", [])])
+def test_only_the_replaced_date_is_freed(suggest, day, freed):
+    window = {"start": "2030-01-07", "end": "2030-01-29"}
+
+    result = suggest(CLIENT, THERAPIST, booking="therapy", replaces=day, duration=180, limit=9, **window)
+
+    assert [item["start"][:10] for item in result["suggestions"]] == freed
+
+
+def test_other_meeting_at_the_replaced_time_stays_busy(suggest, book):
+    assert book("clash", [CLIENT], if_free=False, **SESSION | {"end": "2030-01-14T09:30"}) == 201
+
+    assert get_start(suggest(CLIENT, THERAPIST, start="2030-01-14", **REPLACES)) == "2030-01-14T09:30"
+
+
+def test_time_in_replaces_returns_400(suggest):
+    result = suggest(CLIENT, booking="therapy", replaces="2030-01-14T09:00:00Z", start="2030-01-14", status=400)
+
+    assert [(error["field"], error["code"]) for error in result["errors"]] == [("replaces", "invalid_date")]
+
+
+@pytest.mark.parametrize("params", [{"booking": "therapy"}, REPLACES])
+def test_search_for_a_series_frees_its_dates(suggest, params):
+    result = suggest(CLIENT, THERAPIST, repeat="weekly", start="2030-01-07", duration=180, **params)
 
     assert (get_start(result), result["suggestions"][0]["absences"]) == ("2030-01-07T09:00", {})
 

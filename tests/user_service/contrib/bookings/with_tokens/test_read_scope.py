@@ -34,9 +34,11 @@ def test_scope_changes_nothing(api_request, registrar):
         assert_problem(rejected, 403, "This needs a token with the scope bookings or users:write.")
 
 
-def test_query_can_ignore_a_booking(api_request, registrar):
-    query = {"emails": [BOB], "start": 31_560_000, "end": 31_570_000, "booking": "talk"}
+@pytest.mark.parametrize("params", [{}, {"replaces": "2030-01-07"}])
+def test_query_can_ignore_a_booking(api_request, registrar, bob, params):
+    query = {"emails": [BOB], "start": 31_560_000, "end": 31_570_000, "booking": "talk", **params}
 
+    assert api_request("POST", "/users/availability/query", bob, query).status_code == 403
     assert api_request("POST", "/users/availability/query", registrar, query).status_code == 200
 
 
