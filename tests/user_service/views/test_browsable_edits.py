@@ -6,6 +6,7 @@ import re
 import pytest
 
 from tests.support.api.problems import get_field_errors
+from tests.support.pages.browsable import MARKUP
 from tests.support.pages.parsing import BROWSER
 
 ANN = "/users/ann@example.org"
@@ -79,6 +80,35 @@ def test_conflict_shows_the_stored_values_and_keeps_only_the_edited_ones(client)
     assert re.findall('<input[^>]* value="(.*?)"', page.text) == ["Anna", "Asia/Tokyo"]
     assert f"If-Match: {outdated['If-Match']}" in html.unescape(page.text)  # or the curl command would overwrite
     assert get_precondition(page) == {"If-Match": client.get(ANN)["ETag"]}
+
+
+def get_overwritten_values(page):
+    """Return the stored text that is shown at each marked control, by its name."""
+    marks = re.findall(r'name="(\w+)"(?:(?!name=").)*Overwrites what is stored now: ([^<]*)</', page.text, re.DOTALL)
+    return {name: html.unescape(text) for name, text in marks}
+
+
+def test_conflict_marks_the_edited_field_of_a_patch(client):
+    outdated = get_precondition(client.get(ANN, headers={"Accept": BROWSER}))
+    client.patch(ANN, {"name": MARKUP, "timezone": "Asia/Tokyo"}, format="json")
+
+    page = submit(client.patch, ANN, outdated, name="Anna")
+
+    assert get_overwritten_values(page) == {"name": MARKUP}
+    assert get_overwritten_values(submit(client.patch, ANN, name="Anna", timezone="Mars")) == {}
+
+
+@pytest.mark.parametrize(
+    ("text", "marks"), [("Tue 9-17", {"intervals": "Fri 10:00-11:00"}), ("Fri 10:00-11:00\r\n", {})]
+)
+def test_conflict_marks_the_fields_of_a_put_that_differ(client, text, marks):
+    outdated = get_precondition(client.get(WEEK, headers={"Accept": BROWSER}))
+    client.put(WEEK, {"intervals": [{"day": "friday", "start": "10:00", "end": "11:00"}]}, format="json")
+
+    page = submit(client.put, WEEK, outdated, intervals=text)
+
+    assert (page.status_code, get_overwritten_values(page)) == (412, marks)
+    assert "data-stored" not in page.text  # or the script would omit the unchanged fields
 
 
 @pytest.mark.parametrize("name", ["name", "timezone"])

@@ -79,6 +79,6 @@ def test_error_is_shown_once_at_its_field_and_quotes_its_item(path: str, shown: 
     body = FormBody()
     body["emails"] = ["a"]
 
-    form = build_submitted_form(SampleSerializer(), body, [{"field": path, "message": "Wrong."}])
+    form = build_submitted_form(SampleSerializer(), body, [{"field": path, "message": "Wrong."}], None)
 
     assert {control.name: control.errors for control in form.visible if control.errors} == shown
