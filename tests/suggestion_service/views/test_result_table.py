@@ -1,5 +1,7 @@
 """The table of suggestions says what a series really is, and what to do if nothing fits."""
 
+import re
+
 import pytest
 from icalendar import Calendar
 
@@ -73,3 +75,17 @@ def test_outdated_calendar_link_says_that_the_time_is_no_longer_free(client, sto
     put_resource(users, ann, "overrides/2037-11-23", {"intervals": []})
 
     assert "no longer free" in client.get(links["ics"], headers=HTML).text
+
+
+def test_default_of_prefer_is_not_labeled_with_a_value_that_a_series_rejects(client):
+    [select] = re.findall(
+        '<select [^>]*name="prefer".*?</select>', client.get("/suggestions", headers=HTML).text, re.DOTALL
+    )
+
+    assert re.findall('<option value=""[^>]*>(.*?)<', select) == ["Default"]
+
+
+def test_spaces_around_a_date_or_time_are_ignored(suggest, store_user):
+    result = suggest(store_user("ann", "monday 09-12"), start=" 2037-11-23 ", end="2037-11-23T10:00:00Z\t")
+
+    assert [item["start"] for item in result["suggestions"]] == ["2037-11-23T09:00:00+00:00"]

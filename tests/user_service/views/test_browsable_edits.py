@@ -124,6 +124,13 @@ def test_list_of_users_shows_its_search_field(client):
     assert re.search(r'<details class="well" open>((?!<details).)*name="search"', page.text, re.DOTALL)
 
 
+def test_spaces_around_a_date_are_ignored(client):
+    submit(client.post, OVERRIDES, **{"from": " 2030-02-28", "to": "2030-03-01 ", "intervals": ""})
+
+    overrides = client.get(OVERRIDES).json()["overrides"]
+    assert [override["date"] for override in overrides] == ["2030-02-28", "2030-03-01"]
+
+
 def test_bad_date_is_named_at_the_top_and_marked(client):
     page = submit(client.post, OVERRIDES, **{"from": "2030-02-31", "to": "2030-03-01", "intervals": ""})
 
