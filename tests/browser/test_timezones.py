@@ -211,13 +211,11 @@ def test_form_is_not_sent_until_a_time_zone_is_chosen_for_the_search(system, ope
     page.get_by_label("Email").first.fill("liz@example.org")
     page.get_by_label("Name").fill("Liz")
     search.press_sequentially("London")
-    expect(page.get_by_text("London: America/Toronto. Choose one of the matches")).to_be_visible()
+    expect(page.get_by_text("London: America/Toronto")).to_be_visible()
 
-    page.get_by_role("button", name="Continue").click()
-    expect(search).to_be_focused()
-    if browser_zone == "Europe/London":
-        zones.focus()  # choosing the selected option again fires no event
-    else:
+    if browser_zone != "Europe/London":  # there, the name confirms the selected zone
+        page.get_by_role("button", name="Continue").click()
+        expect(search).to_be_focused()
         zones.select_option("Europe/London")
     page.get_by_role("button", name="Continue").click()
 
@@ -225,6 +223,18 @@ def test_form_is_not_sent_until_a_time_zone_is_chosen_for_the_search(system, ope
     user = f"{system.users}/users/liz@example.org"
     assert requests.get(user, timeout=30).json()["timezone"] == "Europe/London"
     requests.delete(user, timeout=30)
+
+
+def test_selected_time_zone_can_be_chosen_again_among_the_matches(system, open_page):
+    page = open_page(f"{system.users}/week", timezone_id="America/Toronto")
+    search = page.get_by_label("Search for a city")
+    search.press_sequentially("London")
+    expect(page.get_by_text("London: America/Toronto. Choose one of the matches")).to_be_visible()
+    assert not search.evaluate("field => field.validity.valid")
+
+    page.get_by_label("Time zone").focus()  # choosing the selected option again fires no event
+
+    assert search.evaluate("field => field.validity.valid")
 
 
 def test_folded_search_without_a_time_zone_is_shown_when_it_stops_the_form(system, open_page):
