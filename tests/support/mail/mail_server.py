@@ -14,7 +14,7 @@ class MailServer(ThreadServer):
     """Stores the emails that it accepts. `replies` overrides the default reply to commands with a given prefix.
 
     An empty reply closes the connection. The "." that ends a message gets its reply only while
-    `is_responsive` is set.
+    `is_responsive` is set. After `max_messages` on one connection, the sender gets `limit_reply`.
     """
 
     allow_reuse_address = True
@@ -23,6 +23,8 @@ class MailServer(ThreadServer):
         super().__init__((HOST, 0), _SMTPHandler)
         self.mails: list[EmailMessage] = []
         self.replies: dict[str, str] = {}
+        self.max_messages: int | None = None
+        self.limit_reply = "421 too many messages in this connection"
         self.is_responsive = threading.Event()
         self.is_responsive.set()
         self.url = f"smtp://{HOST}:{self.server_address[1]}"
@@ -40,12 +42,16 @@ class _SMTPHandler(socketserver.StreamRequestHandler):
     def handle(self) -> None:
         """Reply to commands until the client sends QUIT."""
         self.wfile.write(b"220 test\r\n")
+        message_count = 0
         while line := self.rfile.readline().decode().strip():
             default_reply = {"data": "354 go on", "quit": "221 bye"}.get(line.lower(), "250 ok")
+            if line.lower().startswith("mail") and message_count == self.server.max_messages:
+                default_reply = self.server.limit_reply
             reply = self._reply(line, default_reply)
             if not reply:
                 return
             if reply.startswith("354"):
+                message_count += 1
                 lines = [item.removeprefix(b".") for item in iter(self.rfile.readline, b".\r\n")]
                 self.server.mails.append(message_from_bytes(b"".join(lines), policy=policy.default))  # type: ignore[arg-type]
                 if not self._reply(".", "250 taken"):

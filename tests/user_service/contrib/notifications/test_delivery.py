@@ -136,3 +136,15 @@ def test_only_a_recipient_without_a_mailbox_is_given_up_at_once(
 
     assert send_emails() == [(BEN, "REQUEST")]
     assert store.count_queued_events() == int(is_retried)
+
+
+@pytest.mark.parametrize("reply", ["421 too many messages in this connection", "451 4.7.0 Too many messages"])
+def test_limit_of_messages_on_a_connection_is_no_outage(
+    book: Any, mail_server: Any, send_emails: Any, reply: str
+) -> None:
+    mail_server.max_messages, mail_server.limit_reply = 2, reply
+    guests = [f"guest{number}@example.org" for number in range(5)]
+    book("one", hour(10), invite=guests)
+
+    assert sorted(send_emails()) == [(guest, "REQUEST") for guest in guests]
+    assert store.count_queued_events() == 0
