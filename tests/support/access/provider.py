@@ -74,7 +74,7 @@ def make_key(algorithm: str, number: int = 0) -> Key:
     if algorithm.startswith(("RS", "PS")):
         return Key(algorithm, rsa.generate_private_key(public_exponent=65537, key_size=2048))
     if algorithm.startswith("ES"):
-        return Key(algorithm, ec.generate_private_key(ec.SECP256R1()))
+        return Key(algorithm, ec.generate_private_key(ec.SECP384R1() if algorithm == "ES384" else ec.SECP256R1()))
     return Key(algorithm, ed25519.Ed25519PrivateKey.generate())
 
 

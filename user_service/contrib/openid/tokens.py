@@ -21,7 +21,7 @@ from user_service.contrib.openid.clients import get_provider_client
 from user_service.contrib.openid.models import Claims
 
 # No symmetric algorithm: the public key would serve as its secret (RFC 8725, section 2.1).
-ALGORITHMS = ["RS256", "ES256", "EdDSA"]
+ALGORITHMS = ["RS256", "ES256", "ES384", "EdDSA"]
 MAX_LIFETIME_SECONDS = 24 * 60 * 60
 LEEWAY_SECONDS = 30
 

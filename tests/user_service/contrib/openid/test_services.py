@@ -300,7 +300,7 @@ def test_forged_id_token_is_rejected(
     assert get_error_type(browser, callback) is BadGateway
 
 
-@pytest.mark.parametrize("algorithm", ["RS256", "ES256", "EdDSA"])
+@pytest.mark.parametrize("algorithm", ["RS256", "ES256", "ES384", "EdDSA"])
 def test_id_token_with_each_algorithm(provider: Provider, browser: Client, algorithm: str) -> None:
     provider.keys = [make_key(algorithm)]
 

@@ -55,8 +55,9 @@ def assert_rejected(token: str) -> None:
     assert str(raised.value.detail) == "This token is not valid."
 
 
-@pytest.mark.parametrize("algorithm", ["RS256", "ES256", "EdDSA"])
+@pytest.mark.parametrize("algorithm", ["RS256", "ES256", "ES384", "EdDSA"])
 def test_token_with_each_algorithm(provider: Provider, algorithm: str) -> None:
+    provider.keys = [make_key(algorithm)]
     token = provider.sign(provider.claims(), make_key(algorithm))
 
     claims = verify_access_token(token)
