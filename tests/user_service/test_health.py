@@ -2,6 +2,7 @@
 
 import signal
 from collections.abc import Iterator
+from pathlib import Path
 
 import pytest
 import requests
@@ -103,6 +104,17 @@ def test_health_warns_if_the_rate_limit_may_not_read_the_time(service: Service, 
             client.execute_command("ACL", "SETUSER", USER, "+time")
 
     assert [warning["code"] for warning in warnings] == ["redis-rights"]
+
+
+@pytest.mark.long
+def test_health_warns_if_the_provider_keeps_the_time_from_scripts(tmp_path: Path) -> None:
+    """ElastiCache Serverless does. Here, TIME is the name of another command that no script may run."""
+    renames = ("--rename-command", "TIME", "CLOCK", "--rename-command", "SAVE", "TIME")
+    with Redis(tmp_path, None, *renames) as redis, Service("user-service", None, REDIS_URL=redis.url) as service:
+        response = health(service)
+
+    assert response.status_code == 200
+    assert [warning["code"] for warning in response.json()["warnings"]] == ["redis-rights"]
 
 
 def test_without_redis_the_service_is_unhealthy_but_alive(service: Service, redis: Redis) -> None:
