@@ -72,3 +72,16 @@ def test_advice_leaves_room_for_the_statistics_of_redis(leave_memory):
     leave_memory(350_000)
 
     assert "at most 1 " in call("delete_user", *emails, "--yes").err
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("free_bytes", [650_000, 900_000])
+def test_advised_number_still_fits_after_other_commands(leave_memory, free_bytes):
+    """Redis allocates 25 kB of statistics for each command that it runs for the first time."""
+    emails = create_users(100)
+    get_redis_connection().config_resetstat()
+    leave_memory(free_bytes)
+    fitting = int(re.search(r"at most (\d+) ", call("delete_user", *emails, "--yes").err)[1])
+    assert call("list_users").code == call("show_user", emails[0]).code == 0
+
+    assert call("delete_user", *emails[:fitting], "--yes").code == 0
