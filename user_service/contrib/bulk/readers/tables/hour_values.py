@@ -29,6 +29,7 @@ DECIMAL = re.compile(rf"{_HOUR}[.,]\d+")  # a spreadsheet turns a typed 8.30 int
 # Within a longer run of digits and dashes, a range is part of a date or a phone number.
 _RANGE = rf"(?<![\d/.+]){_TIME}\s*(?:[-\u2010-\u2015\u2212~]|to|till?|until|bis|[aà])\s*{_TIME}(?!\d|[-/]\d)"
 _ANY_RANGE = re.compile(rf"(?<!\d-){_RANGE}", re.IGNORECASE)
+_HEX_ID = re.compile(r"(?:[\da-f]{8}(?:-[\da-f]{4}){3}-)?[\da-f]{12,}", re.IGNORECASE)  # a UUID may contain "4a9"
 _ANY_DAY = re.compile(rf"^\W*(?:{_FIRST_DAY})s?\b|\b{_DAY}\b", re.IGNORECASE)
 _DAYS = re.compile(rf"\b{_DAY}(?:\W+(?:to |through |and )?{_DAY})*\b", re.IGNORECASE)
 _BARE_TIME = re.compile(_TIME, re.IGNORECASE)
@@ -47,7 +48,7 @@ _START_LENGTH = 100  # parsing no more of a cell keeps a column of long notes fa
 
 def has_range(cell: str) -> bool:
     """Return whether a cell has something like a range of times, whether or not it can be parsed."""
-    return bool(_ANY_RANGE.search(cell))
+    return bool(_ANY_RANGE.search(_HEX_ID.sub("#", cell)))
 
 
 def has_days_with_times(cell: str) -> bool:

@@ -134,6 +134,21 @@ def test_columns_that_make_no_week_cost_nobody(client, table):
 
 
 @pytest.mark.parametrize(
+    ("cell", "has_times"),
+    [
+        ("f47ac10b-58cc-4372-a567-0e02b2c3d4a9", False),
+        ("{6BA7B81F-1030-1145-B0B4-00C04FD430C8}", False),
+        ("507f1f77bcf86cd7994e9a1f", False),
+        ("Early 6-14 (004930123456789)", True),
+    ],
+)
+def test_ids_are_not_reported_as_times(client, cell, has_times):
+    err = import_table(f"id / {cell}")
+
+    assert ("The times in id are left out." in err, get_week(client)) == (has_times, STORED)
+
+
+@pytest.mark.parametrize(
     ("table", "columns", "expected"),
     [
         ("Day,From,To,Room / Mon,9,12,7", ["To"], MORNING),
