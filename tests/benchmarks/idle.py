@@ -20,6 +20,7 @@ from tests.support.system.servers import Redis, eventually
 USER_COUNTS = (1_000, 1_000_000)
 IDLE_SECONDS = 20
 TIMEOUT_SECONDS = 600.0
+TOTAL = "total_commands_processed"
 
 
 def measure() -> Iterator[str]:
@@ -38,16 +39,17 @@ def measure() -> Iterator[str]:
                 )
                 eventually(lambda: is_idle(client), "an idle worker", TIMEOUT_SECONDS)
                 startup_cpu, before = worker.get_cpu_seconds(), client.info("cpu")
-                calls_before = count_commands(client)
+                calls_before, total_before = count_commands(client), client.info()[TOTAL]
                 time.sleep(IDLE_SECONDS)
                 rate = (count_commands(client) - calls_before) / IDLE_SECONDS
+                total_rate = (client.info()[TOTAL] - total_before) / IDLE_SECONDS
                 idle_cpu, after = worker.get_cpu_seconds() - startup_cpu, client.info("cpu")
             redis_cpu = sum(after[name] - before[name] for name in ("used_cpu_user", "used_cpu_sys"))
             minutes = IDLE_SECONDS / 60
             yield (
                 f"{count:,} users: {startup_cpu:.1f} s of CPU at startup, "
                 f"then {idle_cpu / minutes:.2f} s per minute in the worker and {redis_cpu / minutes:.2f} s in Redis, "
-                f"with {rate:.1f} commands per second"
+                f"with {rate:.1f} commands per second, or {total_rate:.0f} with those inside scripts"
             )
 
 
