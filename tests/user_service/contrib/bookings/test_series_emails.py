@@ -100,9 +100,13 @@ def test_cancellation_leaves_the_past_in_calendars(invitation, api_request, chan
         change(FIRST, ANN, RED, invite=[], skipped=["2030-03-11"])
 
     [email] = receive_emails()
-    assert ("This series was canceled." if is_for_everyone else "no longer invited") in email[1]
+    message, text = email
+    reason = "This series was canceled." if is_for_everyone else "You are no longer invited to this meeting."
+    assert reason in text
+    assert message["Subject"].startswith("Series ended: " if is_for_everyone else "No longer invited: ")
     assert replay([*invitation, email]) == ["03-04T10:00", "03-18T10:00"]
-    assert b"DESCRIPTION" not in next(email[0].iter_attachments()).get_content()  # these meetings are not canceled
+    [vevent] = Calendar.from_ical(next(message.iter_attachments()).get_content()).events
+    assert vevent["DESCRIPTION"] == f"{reason}\nThis entry keeps the meetings that had already begun."
 
 
 def test_cancellation_before_the_first_meeting_removes_the_entry(change, api_request, receive_emails):
@@ -111,7 +115,9 @@ def test_cancellation_before_the_first_meeting_removes_the_entry(change, api_req
 
     api_request("DELETE", "/bookings/seminar")
 
-    assert replay(emails + receive_emails()) == []
+    [email] = receive_emails()
+    assert email[0]["Subject"].startswith("Series canceled: ")
+    assert replay([*emails, email]) == []
 
 
 def test_next_term_at_the_same_hour_leaves_the_last_one_in_calendars(invitation, change, travel, receive_emails):
