@@ -11,6 +11,7 @@ from typing import Any
 from zoneinfo import ZoneInfo
 
 from django.http import QueryDict
+from django.utils import timezone
 from django.utils.translation import gettext
 
 from common.domain import timezones
@@ -21,6 +22,7 @@ from user_service.contrib.meetings.formatting import format_api_slot
 from user_service.contrib.meetings.models import MAX_PARTICIPANTS, Event, EventAggregate, Slot, change_rules
 from user_service.contrib.meetings.models.poll_needs import Needs
 from user_service.contrib.meetings.serializers.slots import ScheduleSerializer, SlotSerializer, to_series, to_slot
+from user_service.contrib.meetings.services.validation import build_field_error, validate_not_past
 from user_service.contrib.pages.local_times import to_event_until
 
 
@@ -44,8 +46,8 @@ def parse_schedule_form(data: QueryDict, aggregate: EventAggregate, page_tz: Zon
     `until` is a date in `page_tz`. The skipped dates are in the event's time zone.
 
     Raises:
-        InvalidRequest: The form has no time.
-        ValidationError: The time or the series is invalid.
+        InvalidRequest: `absences` is invalid.
+        ValidationError: The time or the series is invalid, or adds a meeting that is over.
     """
     event = aggregate.event
     if "drop" in data:
@@ -64,7 +66,11 @@ def parse_schedule_form(data: QueryDict, aggregate: EventAggregate, page_tz: Zon
     series_data = _get_series_data(data, event, slot, page_tz, skipped=names_or_dates)
     values = ScheduleSerializer.parse({**format_api_slot(slot, event.tz), **series_data})
     requested = replace(event, slot=to_slot(values), series=to_series(values))
-    return ScheduleRequest(change_rules.carry_skipped_dates(event, requested, keeps_first_date=not start), needs)
+    requested = change_rules.carry_skipped_dates(event, requested, keeps_first_date=not start)
+    own_starts = {own_start for own_start, _ in event.meetings}
+    if added := [meeting for meeting in requested.meetings if meeting[0] not in own_starts]:
+        validate_not_past(added[:1], timezone.now())
+    return ScheduleRequest(requested, needs)
 
 
 def parse_series_date(text: str) -> date:
@@ -108,7 +114,7 @@ def _parse_typed_time(data: QueryDict, event: Event) -> Slot:
         tz = timezones.get_timezone(data.get("timezone", ""))
         start_minute = parse_local_time(data.get("begin", ""), tz)
     except ValueError:
-        raise InvalidRequest(gettext("Choose a day and a time.")) from None
+        raise build_field_error("begin", gettext("Choose a day and a time."), "no_time") from None
     return start_minute, compute_meeting_end(start_minute, event.duration, tz)
 
 

@@ -231,16 +231,15 @@ def test_event_on_weekdays_can_repeat(organizer: Client, guest: Client, time_mac
     series = {"begin": "2030-03-12T19:00", "timezone": "Europe/Berlin", "repeat": "weekly"}
     form = read_form(organizer.get(path)) | series
 
-    endless = organizer.post(f"{path}/slot", form | {"until": ""}).content.decode()
-    rejected = organizer.post(f"{path}/slot", form | {"until": "2030-03-01"})
     save(guest, path, "Ben")
+    endless = organizer.post(f"{path}/slot", form | {"until": ""}, follow=True).text
+    rejected = organizer.post(f"{path}/slot", form | {"until": "2030-03-01"}, follow=True)
     confirmation = organizer.post(f"{path}/slot", form | {"until": "2030-04-09"})
     scheduled = organizer.post(f"{path}/slot", read_form(confirmation))
 
-    assert "Until: A series needs its last date." in endless
-    assert f'<a class="button" href="{path}?another&amp;repeat=weekly' in endless
+    assert "Choose a last date within a year after the start." in endless
     assert "Not free on Tue 12 Mar, Tue 19 Mar," in confirmation.content.decode()
-    assert "The last date must be after the start" in rejected.content.decode()
+    assert "Choose a last date within a year after the start." in rejected.content.decode()
     assert scheduled.status_code == 302
     page = guest.get(path).content.decode()
     assert "Tue 12 Mar, 19:00 to 20:00, then every week until Tue 9 Apr" in page

@@ -419,8 +419,9 @@ class MeetingMachine(RuleBasedStateMachine):
             self.expect("api", new)
 
     def reschedule_poll(self, old, new, *, insists):
-        """Type a time on the page. The length of a poll's meeting can only be changed through the API."""
-        if new.time.length != 60:
+        """Type a time on the page. Only the API can change the length of a poll's meeting, or its past."""
+        _, first_end = new.slot(new.periods[0])
+        if new.time.length != 60 or (new.time != old.time and first_end <= self.office.now):
             self.put_slot(old, new, insists=insists)
             return
         url, begin = f"{self.paths['poll']}/slot", f"{local(new.slot(new.periods[0])[0]):%Y-%m-%dT%H:%M}"

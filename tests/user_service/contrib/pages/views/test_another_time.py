@@ -142,7 +142,7 @@ def test_replacing_a_series_that_is_over_needs_a_confirmation(visitor: Client, p
     submit(visitor, poll, begin="2030-01-08T09:00", **FORTNIGHTLY)
     time_machine.move_to("2030-02-20T12:00Z")
 
-    page = submit(visitor, poll, begin="2030-02-12T09:00", repeat="weekly", until="2030-02-21")
+    page = submit(visitor, poll, begin="2030-02-26T09:00", repeat="weekly", until="2030-03-21")
 
     assert "Reschedule this meeting?" in page.text
 
@@ -176,13 +176,63 @@ def test_all_day_series_keeps_its_dates_in_every_time_zone(visitor: Client, poll
     [
         ("2030-01-08T19:00", "Choose another time"),  # outside the hours
         ("2030-01-08T14:00", "Choose another time"),  # Dora is not free
-        ("2030-03-05T09:00", "Go back"),  # after the last date
+        ("2030-01-29T09:00", "Go back"),  # a fifth Tuesday
     ],
 )
 def test_way_back_keeps_what_was_typed(visitor: Client, poll: str, begin: str, link: str) -> None:
-    typed = FORTNIGHTLY | {"begin": begin, "first": "2030-01-02"}
+    typed = {"repeat": "monthly", "until": "2030-04-19", "begin": begin, "first": "2030-01-02"}
 
     assert read_fields(visitor, read_link(submit(visitor, poll, **typed), link)) == typed
+
+
+@pytest.mark.parametrize("is_scheduled", [False, True])
+@pytest.mark.parametrize(
+    ("typed", "field", "message"),
+    [
+        ({"begin": "2029-12-18T09:00"}, "begin", "This time has passed."),
+        ({"begin": "2029-12-18T19:00"}, "begin", "This time has passed."),  # also outside the hours
+        ({"begin": ""}, "begin", "Choose a day and a time."),
+        ({"begin": "2030-03-05T09:00"}, "until", "Choose a last date within a year after the start."),
+        ({"begin": "2030-01-15T09:00", "until": ""}, "until", "Choose a last date within a year after the start."),
+    ],
+)
+def test_typed_mistake_is_an_error_at_its_field(
+    visitor: Client, poll: str, is_scheduled: bool, typed: dict[str, str], field: str, message: str
+) -> None:
+    if is_scheduled:
+        submit(visitor, poll, begin="2030-01-08T09:00", **FORTNIGHTLY)
+    api_path = poll.replace("event", "events")
+    etag = visitor.get(api_path)["ETag"]
+
+    response = submit(visitor, poll, **FORTNIGHTLY | typed)
+
+    assert visitor.get(api_path)["ETag"] == etag
+    assert response.status_code == 302
+    page = visitor.get(response["Location"])
+    assert re.findall(r'id="id_(\w+)_error" class="errorlist">\s*(.*?)\s*<', page.text) == [(field, message)]
+    assert re.search('<details id="another"[^>]* open', page.text)
+    assert {name: read_form(page)[name][0] for name in typed} == typed
+
+
+@pytest.mark.parametrize(
+    ("typed", "is_accepted"),
+    [
+        ({"begin": "2030-01-08T09:00"}, True),
+        ({"begin": "2030-01-22T09:00"}, True),
+        ({"begin": "2030-01-08T10:00"}, False),
+        ({"begin": "2030-01-08T09:00", "repeat": "weekly"}, False),  # nobody met on the 15th
+    ],
+)
+def test_running_series_keeps_its_start_but_gains_no_past_meeting(
+    visitor: Client, poll: str, time_machine: Any, typed: dict[str, str], is_accepted: bool
+) -> None:
+    submit(visitor, poll, begin="2030-01-08T09:00", **FORTNIGHTLY)
+    time_machine.move_to("2030-01-24T12:00Z")
+
+    response = submit(visitor, poll, **FORTNIGHTLY | {"until": "2030-03-19"} | typed)
+
+    assert ("Reschedule this meeting?" in response.text) == is_accepted
+    assert ("error=past" in response.get("Location", "")) != is_accepted
 
 
 def test_typed_series_has_the_same_meetings_in_another_time_zone(visitor: Client, poll: str) -> None:

@@ -273,13 +273,13 @@ def test_organizer_can_edit_an_answer_renew_a_link_and_remove_a_guest(organizer:
 
 def test_invalid_time_is_rejected(organizer: Client) -> None:
     path = create(organizer)
+    save(organizer, path, "Ann", f"{DAY}.09")
     for begin, message in [
         ("", "Choose a day and a time."),
         ("2206-01-01T12:00", "Choose a day and a time."),
     ]:
         rejected = organizer.post(f"{path}/slot", read_form(organizer.get(path)) | {"begin": begin, "timezone": "UTC"})
-        assert rejected.status_code == 400
-        assert f">{message}<" in rejected.content.decode()
+        assert f">{message}<" in organizer.get(rejected["Location"]).text
     assert organizer.get(f"{path}/slot")["Location"] == path  # the target of a form, opened directly
 
 

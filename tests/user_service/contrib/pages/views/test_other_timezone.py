@@ -128,10 +128,9 @@ def test_until_holds_if_dst_moves_the_series_across_midnight(organizer: Client, 
 
 @pytest.mark.parametrize("until", ["", "soon", "2030-01-05", "0001-01-01", "9999-12-31"])
 def test_invalid_until_is_rejected(organizer: Client, poll: str, until: str) -> None:
-    page = schedule(organizer, poll, begin="2030-01-06T20:00", until=until)
+    response = schedule(organizer, poll, begin="2030-01-06T20:00", until=until)
 
-    assert page.status_code == 400
-    assert "Until: " in page.text
+    assert 'id="id_until_error"' in organizer.get(response["Location"]).text
 
 
 def test_error_about_a_fifth_week_names_its_time_zone(organizer: Client, poll: str) -> None:
