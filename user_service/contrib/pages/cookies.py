@@ -32,6 +32,7 @@ class Flash(StrEnum):
     """What the visitor has just done. `event_flash.html` has the messages."""
 
     SAVED = "1"  # an answer
+    ANSWER_DELETED = "deleted"
     BOOKED = "booked"
     EDITED = "edited"
     RESCHEDULED = "rescheduled"

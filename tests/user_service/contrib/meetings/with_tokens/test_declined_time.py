@@ -127,10 +127,10 @@ def test_organizer_reads_that_he_stays_declined(office, is_typed):
     assert office.confirm(url, page).status_code == 302
 
 
-def test_organizer_reads_that_he_stays_declined_on_a_moved_date(office):
+def test_organizer_reads_that_he_still_cannot_come_on_a_moved_date(office):
     booking = Booking(office, "moved date")
     start, _ = map(local, booking.slot(30))
 
     page = office.organize(f"{booking.path}/reschedule?date={DAY}", begin=f"{start:%Y-%m-%dT%H:%M}", duration=60)
 
-    assert "Ben has declined, and won’t get an email." in read_text(page)
+    assert "Ben can’t come, and won’t get an email." in read_text(page)

@@ -25,6 +25,7 @@ CLOSED = [({"closes_at": DEADLINE}, AFTER_DEADLINE), ({}, AFTER_MEETING)]
         (RESCHEDULE, "Change it", "still count as declined. Let them know the new time.", ["ben"]),
     ],
 )
+@pytest.mark.usefixtures("mail_server")
 def test_confirmation_names_who_will_not_hear_of_the_change(api_request, ann, form, button, consequence, declined):
     poll, browser = Poll(api_request, ann), open_browser(token=ann)
     poll.schedule()
@@ -87,3 +88,26 @@ def test_dead_link_of_a_scheduled_poll_advises_no_answer(api_request, ann):
     page = open_browser().post(f"{poll.path}/key", {"key": BEN})
 
     assert "This personal link no longer works. Contact the organizer." in read_text(page)
+
+
+@pytest.mark.parametrize("form", [CANCEL, RESCHEDULE])
+def test_site_without_email_does_not_say_who_gets_none(api_request, ann, form):
+    poll = Poll(api_request, ann)
+    poll.schedule()
+    poll.decline("Ben", BEN)
+
+    text = read_text(open_browser(poll.key).post(f"{poll.path}/slot", form))
+
+    assert "Ben has declined." in text
+    assert "get an email" not in text
+
+
+@pytest.mark.parametrize("button", ["skip", "hold"])
+def test_date_of_a_canceled_series_says_that_it_was_canceled(api_request, ann, button):
+    poll = Poll(api_request, ann, weekdays=["monday"])
+    poll.schedule(repeat="weekly", until="2030-01-21")
+    poll.call("DELETE", "/slot")
+
+    page = open_browser(poll.key).post(f"{poll.path}/slot", {button: "2030-01-14"})
+
+    assert (page.status_code, "This series was canceled." in read_text(page)) == (409, True)

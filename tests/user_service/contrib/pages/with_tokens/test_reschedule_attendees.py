@@ -173,7 +173,7 @@ def test_only_her_own_decline_is_shown_as_declined(team, bob, cleo):
     assert "Bob Declined" in organizer
     assert "Cleo Can’t come" in organizer
     assert "Cleo (you) Can’t come" in own
-    assert "Cleo can’t come, and won’t get an email." in next_move
+    assert "Cleo can’t come." in next_move
     assert "Can’t come" in read_text(laptop.get("/start"))
     assert all("eclined" not in text for text in (own, next_move, removal))
     assert laptop.get(f"{path}/calendar").status_code == 409
@@ -232,7 +232,7 @@ def test_attendee_who_declined_is_missing_at_times_that_keep_the_decline(team, b
     [complete] = [item for item in search.text.split("<li>") if "All 3 can come" in item]
     assert re.findall(r'<time datetime="2030-01-07T(\d\d:\d\d)', complete) == ["10:00", "12:00"]
     overlapping = team.open_suggestion(path, **at(7, "09:30", "10:30"))
-    assert "Bob has declined, and won’t get an email." in read_text(overlapping)
+    assert "Bob has declined." in read_text(overlapping)
     assert "has declined" not in read_text(team.open_suggestion(path, **at(7, "10:00", "11:00")))
 
 
@@ -308,3 +308,14 @@ def test_outdated_suggestion_of_the_current_time_says_so(team):
 
     assert "This is the current time." in read_text(page)
     assert "Reschedule to this time?" not in read_text(page)
+
+
+@pytest.mark.usefixtures("mail_server")
+def test_moving_a_date_does_not_say_that_a_busy_attendee_has_declined(team):
+    team.set_hours(CLEO, 14)
+    path = team.book(**MONDAYS)
+
+    text = read_text(team.open_suggestion(path, date="2030-01-14", **at(14, "11:00", "12:00")))
+
+    assert "Cleo can’t come, and won’t get an email." in text
+    assert "declined" not in text
