@@ -237,7 +237,7 @@ def test_open_system_serves_local_requests_through_the_gateway_but_no_proxy(runn
         for name, value in {**FORGED, "X-Real-IP": "192.0.2.1"}.items():
             assert get_status(f"{gateway.url}/users", **{name: value}) == 503, name
             assert get_status(f"{gateway.url}/health", **{name: value}) == 200
-        # All that the gateway of 2.2 sends without a proxy. It runs until the end of an upgrade.
+        # All that the gateway sends without a proxy.
         assert get_status(f"{users.url}/users", **{"X-Forwarded-For": HOST, "X-Forwarded-Proto": "http"}) == 200
 
 
