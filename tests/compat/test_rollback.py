@@ -182,6 +182,37 @@ def test_declined_time_survives(clients, env, is_one_date):
     new("DELETE", path)
 
 
+def test_previous_release_reads_and_changes_bookings_without_the_keys_of_a_poll(clients, env):
+    new, old = clients
+    gus = create_user(new, "gus")
+    new("PUT", f"/users/{ADA}/availability", intervals=[{"day": "monday", "start": "09:00", "end": "17:00"}])
+    visit = {"title": "Visit", "attendees": [gus], **SLOT, "repeat": "weekly", "until": "2030-01-21"}
+    booked = new("PUT", "/bookings/visit", **visit)
+    with requests.Session() as browser, redis.Redis.from_url(env["REDIS_URL"]) as connection:
+        browser.headers.update(auth_headers(new.token))
+        time = {"start": "2030-02-04T09:00Z", "end": "2030-02-04T10:00Z", "timezone": "UTC"}
+        form = browser.get(f"{new.url}/event/book", params={"attendees": gus, **time})
+        page_id = browser.post(form.url, read_form(form)).url.rpartition("/")[2]
+        for event_id in (page_id, derive_booking_event_id("visit")):
+            assert json.loads(connection.hget(keys.event(event_id), "event")).keys().isdisjoint({"dates", "start"})
+        path = f"/events/{page_id}"
+
+        assert old("GET", "/bookings/visit").items() <= booked.items()
+        hours = [[client("GET", path)[name] for name in ("dates", "start", "end", "duration")] for client in clients]
+        assert hours == [[["2030-02-04"], "09:00", "10:00", 60]] * 2
+        assert "09:00" in read_text(browser.get(f"{old.url}/event/{page_id}"))
+
+        old("PATCH", path, title="Review")
+        old("PUT", "/bookings/visit", **visit, place="Hall")
+        assert (new("GET", path)["title"], new("GET", "/bookings/visit")["place"]) == ("Review", "Hall")
+
+        etag = browser.get(f"{old.url}/bookings/visit").headers["ETag"]
+        for client in (new, old):  # each stores its own form again
+            assert browser.put(f"{client.url}/bookings/visit", json=visit | {"place": "Hall"}).headers["ETag"] == etag
+    new("DELETE", path)
+    new("DELETE", "/bookings/visit")
+
+
 def test_pushed_appointments_survive(clients, release, env):
     new, old = clients
     eve = create_user(new, "eve")
@@ -226,7 +257,7 @@ def test_past_booking_stays_listed_beside_the_previous_release(clients, release,
     new("PUT", "/bookings/exam", **exam | SLOT)
     with redis.Redis.from_url(env["REDIS_URL"]) as connection:  # no request can book the past
         start = int(datetime.fromisoformat(exam["start"]).timestamp()) // 60
-        stored = json.loads(connection.hget(event_key, "event")) | {"slot": [start, start + 60], "dates": [str(day)]}
+        stored = json.loads(connection.hget(event_key, "event")) | {"slot": [start, start + 60]}
         connection.hset(event_key, "event", json.dumps(stored))
     run_command(ROOT, "run_worker", "--once", **env)
     assert list_ids(new) == ["exam"]

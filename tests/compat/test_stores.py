@@ -30,6 +30,7 @@ CORRECTED = {
 AMBIGUOUS = "both@xn--bcher-kva.example"
 # The calendars of these users were recorded with keys that nobody has kept.
 LOST_KEYS = {"ben@example.org", "uma@example.org"}
+POLL_KEYS = {"start", "end", "dates", "duration"}
 
 
 def compare(expected: Any, actual: Any, place: str = "response") -> Iterator[str]:
@@ -144,6 +145,8 @@ def test_every_stored_event_and_participant_re_encodes_unchanged(tmp_path: Path)
                 original, encoded = orjson.loads(fields[b"event"]), orjson.loads(encode_event(event))
                 if "local" not in original:  # 1.11 adds the local times
                     encoded.pop("local", None)
+                if event.is_booking:  # until 2.3, it also had the keys of a poll about its own time
+                    original = {field: value for field, value in original.items() if field not in POLL_KEYS}
                 assert encoded == original, (name, key)
                 kinds.add(type(event.origin))
                 for stored in (value for field, value in fields.items() if field.startswith(b"person:")):

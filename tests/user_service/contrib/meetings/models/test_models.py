@@ -68,13 +68,14 @@ STORED_POLL = (
     b'"rule":["weekly","2030-04-09"],"starts":{"2030-04-09":31699800},"shifts":[[31699860,31699800,null]]}}'
 )
 STORED_PAGE_BOOKING = (
-    b'{"title":"Call","timezone":"UTC","start":40,"end":44,"created_at":"2029-12-20T09:30:00+00:00","key":"digest",'
-    b'"dates":["2030-01-07"],"duration":60,"slot":[31566840,31566900],"buffer":0}'
+    b'{"title":"Call","timezone":"UTC","created_at":"2029-12-20T09:30:00+00:00","key":"digest",'
+    b'"slot":[31566840,31566900],"buffer":0}'
 )
 STORED_API_BOOKING = (
-    b'{"title":"Call","timezone":"UTC","start":0,"end":96,"created_at":"2029-12-20T09:30:00+00:00","key":"-",'
-    b'"dates":["2030-01-07"],"duration":60,"slot":[31566840,31566900],"buffer":0,"uid":"uid","booking":"one"}'
+    b'{"title":"Call","timezone":"UTC","created_at":"2029-12-20T09:30:00+00:00","key":"-",'
+    b'"slot":[31566840,31566900],"buffer":0,"uid":"uid","booking":"one"}'
 )
+POLL_KEYS = b'"start":40,"end":44,"dates":["2030-01-07"],"duration":60,'  # which a booking had until 2.3
 STORED_WEEK = (
     b'{"name":"Ann","key":"digest","answered_at":"2029-12-20T09:45:00+00:00","timezone":"UTC",'
     b'"hours":{"monday":"00ff00"},"email":"ann@example.org","user_id":"u1","former_name":"an",'
@@ -106,7 +107,7 @@ def test_stored_form_of_an_event_is_stable(event_id: str, stored: bytes, origin:
 
 
 def test_page_booking_loses_the_days_that_release_1_5_added_unless_it_was_reopened() -> None:
-    widened = STORED_PAGE_BOOKING.replace(b'["2030-01-07"]', b'["2030-01-07","2030-01-08"]')
+    widened = STORED_PAGE_BOOKING.replace(b'"slot"', POLL_KEYS.replace(b'"]', b'","2030-01-08"]') + b'"slot"')
     reopened = widened.replace(b'"slot":[31566840,31566900],', b"")
 
     assert encode_event(decode_event("id", widened)) == STORED_PAGE_BOOKING
@@ -132,7 +133,7 @@ def test_every_field_of_an_event_has_a_stored_key() -> None:
 
 
 def test_page_booking_that_an_old_release_has_reopened_is_a_poll() -> None:
-    reopened = decode_event("id", STORED_PAGE_BOOKING.replace(b'"slot":[31566840,31566900],', b""))
+    reopened = decode_event("id", STORED_PAGE_BOOKING.replace(b'"slot":[31566840,31566900],', POLL_KEYS))
 
     assert reopened.origin == Poll(timezone="UTC", start=40, end=44, dates=(date(2030, 1, 7),))
 
