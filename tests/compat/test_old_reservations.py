@@ -3,6 +3,7 @@
 import os
 import subprocess
 import sys
+from datetime import UTC, datetime, timedelta
 
 import pytest
 import requests
@@ -52,3 +53,24 @@ def test_old_bookings_outlast_a_rollback_and_the_next_upgrade(tmp_path):
 
         requests.delete(f"{old.url}/users/{ROOM}", timeout=30).raise_for_status()
         assert not client.exists(keys.sync_cache(ROOM))
+
+
+@pytest.mark.long
+def test_worker_corrects_the_history_of_a_series_that_2_2_has_changed_after_a_rollback(tmp_path):
+    code, older = unpack_release(PREVIOUS_RELEASE, tmp_path / "old"), unpack_release(RELEASE_2_2, tmp_path / "older")
+    first = datetime.now(UTC).date() - timedelta(weeks=10)
+    days = [str(first + timedelta(weeks=week)) for week in range(12)]
+    course = {"title": "Course", "attendees": [ROOM], "start": f"{first}T09:00Z", "end": f"{first}T10:00Z"}
+    course |= {"repeat": "weekly", "until": days[-1], "timezone": "UTC", "if_free": False}
+    with Redis(tmp_path) as redis:
+        with OldService(older, "user-service", REDIS_URL=redis.url) as old:
+            url = f"{old.url}/bookings/course"
+            requests.post(f"{old.url}/users", json={"email": ROOM, "name": "Room"}, timeout=30).raise_for_status()
+            requests.put(url, json=course, timeout=30).raise_for_status()
+            run_command(code, "run_worker", "--once", REDIS_URL=redis.url)  # 2.3 moves six dates to the history
+            requests.put(url, json=course | {"until": days[2], "skipped": [days[1]]}, timeout=30).raise_for_status()
+
+        run_command(ROOT, "run_worker", "--once", REDIS_URL=redis.url)
+
+        with Service("user-service", REDIS_URL=redis.url) as new:
+            assert [busy["start"][:10] for busy in get(new, f"/users/{ROOM}/busy")["busy"]] == [days[0], days[2]]

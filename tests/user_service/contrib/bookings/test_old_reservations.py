@@ -1,5 +1,6 @@
 """Reservations that are over 30 days past move to the user's history, where lists still find them."""
 
+import tracemalloc
 from datetime import UTC, datetime, timedelta
 
 import pytest
@@ -150,14 +151,18 @@ def test_worker_removes_from_the_history_what_2_2_has_deleted(book, book_later):
     assert count(EXAM) == (0, 0)
 
 
-def test_history_is_ignored_for_a_series_that_2_2_has_shortened(book, book_later):
-    book("course", hour(12), ANN, **WEEKLY)
+def test_worker_removes_from_the_history_the_dates_that_2_2_has_dropped(book, book_later):
+    book("course", hour(12), ANN, repeat="weekly", until="2030-01-07")
     book_later(60)
     start, end = first = calendar_store.get_history(ANN)[COURSE]
+    stale = {COURSE: first, f"{COURSE}1": (start, end + 60), f"{COURSE}2": (start + 10_080, end + 10_080)}
+    for key in (f"{COURSE}1", f"{COURSE}2"):
+        calendar = build_calendar({COURSE: first}, 0).with_history({COURSE: first, key: stale[key]})
+        calendar_store.change_calendars([ANN], RESERVATIONS_CALENDAR, lambda *_, stored=calendar: stored)
 
-    store_like_2_2({COURSE: first})
+        apply_booking_days(lambda: True)
 
-    assert get_reserved_starts([ANN], 0, end + 100_000) == {COURSE: [start]}
+        assert calendar_store.get_history(ANN) == {COURSE: first}
 
 
 @pytest.mark.long
@@ -205,6 +210,31 @@ def test_worker_restores_dates_from_the_middle_of_a_series(book, book_later, tim
     assert call("run_worker", "--once").code == 0
 
     assert sum(count(COURSE)) == 17
+
+
+@pytest.mark.long
+def test_memory_of_the_repair_does_not_grow_with_the_meetings_of_all_users(book, create_user, time_machine):
+    emails = [f"pupil{number}@example.org" for number in range(40)]
+    for email in emails:
+        create_user(email)
+
+    def measure_peak(attendees):
+        time_machine.move_to(END - timedelta(days=1))
+        for start in range(9, 13):
+            book(f"{attendees[0]}-{start}", hour(start), *attendees, repeat="weekly", until="2030-12-30", if_free=False)
+        time_machine.move_to(END + timedelta(days=390))
+        apply_booking_days(lambda: True)  # moves them to the history
+        tracemalloc.start()
+        apply_booking_days(lambda: True)
+        _, peak = tracemalloc.get_traced_memory()
+        tracemalloc.stop()
+        return peak
+
+    few_bytes = measure_peak(emails[:4])
+    all_bytes = measure_peak(emails[4:])
+
+    assert len(calendar_store.get_history(emails[-1])) == 4 * 52
+    assert all_bytes - few_bytes < 36 * 4 * 52 * 50  # the meetings themselves take over 100 bytes each
 
 
 def test_damaged_booking_does_not_stop_the_repair_of_others(book, time_machine):
