@@ -27,7 +27,7 @@ def prepare_change(old_email: str, new_email: str) -> EmailChange:
         UnknownUser: There is no user with the old email.
         EmailTaken: Another user has the new email.
         UnfinishedEmailChange: An unfinished change of this user had different arguments.
-        CannotChangeEmail: The emails are the same, or some data would be lost.
+        CannotChangeEmail: The emails are the same, the user is being deleted, or some data would be lost.
     """
     lock = locks.get_lock()
     if lock and (lock.change.old_email, lock.change.new_email) == (old_email, new_email):
@@ -99,6 +99,10 @@ def _validate(user: User, new_email: str) -> None:
             f"The data of disabled apps would be lost. Add {', '.join(disabled_apps)} to ADDITIONS for this command."
         )
     if record is None:  # once the copy exists, only finishing the change unlocks the user
+        if locks.is_retired((user.email, user.id)):
+            raise CannotChangeEmail(
+                f"This user is being deleted. If that was interrupted, run delete_user {user.email}"
+            )
         signals.email_change_requested.send(User, user=user)
 
 

@@ -142,6 +142,10 @@ def retire(users: Collection[UserReference], reinstated: Collection[UserReferenc
     _change_retired_sets(removed=[*map(_digest, reinstated), digests[0]], added=digests)
 
 
+def is_retired(user: UserReference) -> bool:
+    return bool(run(command("SISMEMBER", keys.retired_users(keys.TAGS[0]), _digest(user))))
+
+
 def end_expired_retirements() -> None:
     """Remove the users who have been retired for RETIRED_SECONDS. A set's TTL is only that of its newest member."""
     now = int(time.time())

@@ -435,6 +435,27 @@ def test_page_booking_that_is_under_way_does_not_name_a_deleted_user(
     assert step > 8
 
 
+@pytest.mark.parametrize("is_deletion_paused", [True, False])
+def test_user_whose_new_email_races_her_deletion_is_deleted_or_keeps_her_bookings(
+    office: Office, primaries: Primaries, is_deletion_paused: bool
+) -> None:
+    office.book("talk", BOB, 9)
+    restore, outcomes = primaries.snapshot(), set()
+    delete, rename = partial(office.send, "DELETE", f"/users/{BOB}"), partial(call, "change_email", BOB, ROBERT)
+    paused, meanwhile = (delete, rename) if is_deletion_paused else (rename, delete)
+
+    for step in count(1):
+        restore()
+        if not run_with_pause(paused, step, meanwhile)[1]:
+            break
+        if BOB in users.get_ids([BOB]):  # both were rejected
+            assert delete().status_code == 204, f"round trip {step}"
+        remaining = list(users.get_ids([BOB, ROBERT]))
+        assert office.get_attendees("talk") == [ANN, *remaining], f"round trip {step}"
+        outcomes.add(tuple(remaining))
+    assert outcomes == {(), (ROBERT,)}
+
+
 class Load:
     """Five processes that keep writing about either of Bob's addresses, and log the status of each request."""
 
