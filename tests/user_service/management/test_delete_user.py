@@ -31,7 +31,8 @@ def test_unknown_users_exit_with_1_and_the_others_are_deleted(client: APIClient)
 def test_pipe_requires_the_yes_option(client: APIClient) -> None:
     deleted = run("user_service", "delete_user", ANN, stdin="y\n")
 
-    assert deleted == (2, "", "CommandError: Add --yes to delete without confirmation.\n")
+    assert (deleted.code, deleted.out) == (2, "")
+    assert deleted.err.endswith("CommandError: Add --yes to delete without confirmation.\n")
     assert client.get(f"/users/{ANN}").status_code == 200
 
 

@@ -113,7 +113,8 @@ def test_question_before_deleting_a_user_names_what_happens_to_her_meetings(clie
     question = read_delete_question(visit(f"/users/{ANN}"))
 
     assert question == (
-        f"Delete {ANN}? This user leaves all their meetings, and those without other attendees are canceled."
+        f"Delete {ANN}? This user leaves all their meetings, past ones too. Those without other attendees are deleted. "
+        "To keep the past on record, see “Someone who leaves” in the manual's recipes."
     )
     client.delete(f"/users/{ANN}")
     assert read_rows(visit("/bookings?conflicts=true"))[0]["Conflicts"] == "a deleted attendee"

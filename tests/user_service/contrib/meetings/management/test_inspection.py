@@ -26,6 +26,28 @@ def test_list_meetings_has_one_line_for_each_meeting_or_series(poll_id: str) -> 
 
 
 @pytest.mark.usefixtures("poll_id")
+def test_list_meetings_with_a_last_date_has_a_line_for_each_date() -> None:
+    options = (RED, *FROM_MONDAY, "--to", "2030-01-14")
+
+    assert [line.split("\t")[:3] for line in call("list_meetings", *options).out.splitlines()] == [
+        ["time", "repeat", "title"],
+        ["Mon 2030-01-07 09:00-10:00", "weekly", "Interview"],
+        ["Mon 2030-01-07 12:00-13:00", "-", "Team lunch"],
+        ["Mon 2030-01-14 09:00-10:00", "weekly", "Interview"],
+    ]
+    assert len(call_json("list_meetings", *options)["results"]) == 3
+
+
+@pytest.mark.usefixtures("poll_id")
+def test_delete_user_says_before_it_asks_that_past_meetings_lose_the_user() -> None:
+    result = call("delete_user", RED)
+
+    assert "leaves past meetings too" in result.err
+    assert "recipes.md#someone-who-leaves" in result.err
+    assert (result.code, users.get(RED).email) == (2, RED)
+
+
+@pytest.mark.usefixtures("poll_id")
 def test_organizer_is_named_by_id_among_very_many_users(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(inspection, "MAX_USERS_FOR_ID_LOOKUP", 2)
 
