@@ -25,7 +25,7 @@ PERIODIC_INTERVAL_SECONDS = 2.0
 SECOND_REPAIR_DELAY_SECONDS = 600.0
 # How long to wait before retrying while Redis is down.
 RETRY_DELAY_SECONDS = 2.0
-REPAIR_PAGE_SIZE = 500
+REPAIR_PAGE_SIZE = 100  # users whose reservations are in memory at a time
 
 # Sent once. Arguments: `stop`, a threading.Event that is set on shutdown, and `run_once`, true with `--once`.
 worker_started = Signal()

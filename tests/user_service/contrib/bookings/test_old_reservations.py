@@ -6,6 +6,8 @@ from datetime import UTC, datetime, timedelta
 import pytest
 from django_redis import get_redis_connection
 
+from common.clock import current_minute
+from tests.benchmarks.office_data import store_bookings
 from tests.support.meetings.events import ANN, BEN, MONDAY, RED, hour
 from tests.support.system.commands import call
 from user_service.contrib.calendars import store as calendar_store
@@ -13,8 +15,8 @@ from user_service.contrib.calendars.models import RESERVATIONS_CALENDAR
 from user_service.contrib.meetings.identifiers import derive_booking_event_id
 from user_service.contrib.meetings.services.history import build_calendar
 from user_service.contrib.meetings.services.reserved_time import get_reserved_starts
-from user_service.contrib.meetings.tasks import apply_booking_days
-from user_service.store import keys
+from user_service.contrib.meetings.tasks import apply_booking_days, release_orphaned
+from user_service.store import keys, users
 
 END = datetime(2030, 1, 7, 10, tzinfo=UTC)  # of `hour(9)`
 EXAM, COURSE = map(derive_booking_event_id, ["exam", "course"])
@@ -52,6 +54,15 @@ def list_ids(api_request, email=ANN):
 def store_like_2_2(slots):
     """Write Ann's reservations without touching her history."""
     calendar_store.change_calendars([ANN], RESERVATIONS_CALENDAR, lambda *_: build_calendar(slots, 0))
+
+
+def measure_peak_bytes(function):
+    tracemalloc.start()
+    try:
+        function()
+        return tracemalloc.get_traced_memory()[1]
+    finally:
+        tracemalloc.stop()
 
 
 def run_worker():
@@ -224,17 +235,24 @@ def test_memory_of_the_repair_does_not_grow_with_the_meetings_of_all_users(book,
             book(f"{attendees[0]}-{start}", hour(start), *attendees, repeat="weekly", until="2030-12-30", if_free=False)
         time_machine.move_to(END + timedelta(days=390))
         apply_booking_days(lambda: True)  # moves them to the history
-        tracemalloc.start()
-        apply_booking_days(lambda: True)
-        _, peak = tracemalloc.get_traced_memory()
-        tracemalloc.stop()
-        return peak
+        return measure_peak_bytes(lambda: apply_booking_days(lambda: True))
 
     few_bytes = measure_peak(emails[:4])
     all_bytes = measure_peak(emails[4:])
 
     assert len(calendar_store.get_history(emails[-1])) == 4 * 52
     assert all_bytes - few_bytes < 36 * 4 * 52 * 50  # the meetings themselves take over 100 bytes each
+
+
+@pytest.mark.long
+def test_search_for_orphaned_reservations_does_not_keep_all_upcoming_bookings_in_memory():
+    start, emails = current_minute() + 60, [f"room{number}@example.org" for number in range(25)]
+    store_bookings([((start + number, start + number + 1), [emails[number % 25]]) for number in range(2500)])
+    page = list(map(users.get, emails))
+
+    few_bytes = measure_peak_bytes(lambda: release_orphaned(page[:10]))
+
+    assert measure_peak_bytes(lambda: release_orphaned(page)) < 1.7 * few_bytes
 
 
 def test_damaged_booking_does_not_stop_the_repair_of_others(book, time_machine):
