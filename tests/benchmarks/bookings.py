@@ -7,6 +7,7 @@ At last, one group also gets weekly series in W2Meet: a booking rewrites all res
 import sys
 import tempfile
 from collections.abc import Iterator, Sequence
+from datetime import date, timedelta
 from typing import Any
 from uuid import uuid4
 
@@ -21,6 +22,7 @@ GROUP_SIZES = (2, 10, 50, 250)
 ROUNDS = 4
 SMALL_GROUP_ROUNDS = 20  # the kernel counts CPU time in steps of 10 ms
 BUSY_GROUP_SIZE, SERIES_PER_ATTENDEE = 25, 20
+CLASSES, REPLACEMENTS, LIST_ROUNDS = 12, 10, 100
 YEARLONG_SERIES = {"repeat": "weekly", "until": "2032-12-31", "timezone": "Europe/Berlin"}
 
 
@@ -47,6 +49,11 @@ def measure() -> Iterator[str]:
         yield (
             f"booking {len(group)} attendees who have {SERIES_PER_ATTENDEE} weekly series each, and canceling it: "
             f"{after:.0f} ms of CPU, and {before:.0f} ms without the series"
+        )
+        plain, linked = (seconds * 1000 for seconds in measure_day(service, attendees[-CLASSES:]))
+        yield (
+            f"listing a day of {CLASSES} classes with {REPLACEMENTS} replacements each: {linked:.0f} ms of CPU, and "
+            f"{plain:.0f} ms without the replacements"
         )
 
 
@@ -77,6 +84,26 @@ def measure_booking(service: Service, attendees: Sequence[str], **series: Any) -
     for _ in range(rounds):
         book_and_cancel()
     return (get_cpu_seconds([service]) - before) / rounds
+
+
+def measure_day(service: Service, teachers: Sequence[str]) -> Iterator[float]:
+    """Yield the CPU seconds to list a day with a class of each teacher, before and after later dates are replaced."""
+
+    def measure_list() -> float:
+        query = {"attendees": teachers, "start": "2032-01-05", "end": "2032-01-06"}
+        before = get_cpu_seconds([service])
+        for _ in range(LIST_ROUNDS):
+            requests.get(f"{service.url}/bookings", query, timeout=60).raise_for_status()
+        return (get_cpu_seconds([service]) - before) / LIST_ROUNDS
+
+    for number, teacher in enumerate(teachers):
+        book(f"{service.url}/bookings/class-{number}", [teacher], 5, 10, **YEARLONG_SERIES)
+    yield measure_list()
+    for number, teacher in enumerate(teachers):
+        for week in range(1, REPLACEMENTS + 1):
+            link = {"booking": f"class-{number}", "replaces": str(date(2032, 1, 5) + timedelta(weeks=week))}
+            book(f"{service.url}/bookings/class-{number}-{week}", [teacher], 10 + week, 10, **link)
+    yield measure_list()
 
 
 if __name__ == "__main__":

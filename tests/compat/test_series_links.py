@@ -9,6 +9,7 @@ import requests
 
 from tests.support.meetings.events import ALWAYS, ANN, BEN, FIRST, SEMINAR
 from tests.support.meetings.series import at
+from tests.support.pages.parsing import read_form
 from tests.support.system import commands
 from tests.support.system.releases import PREVIOUS_RELEASE, OldService, unpack_release
 from tests.support.system.servers import Redis, Service
@@ -20,8 +21,9 @@ pytestmark = pytest.mark.long
 RELEASE_2_2 = "c269c7cc"
 
 
-def send(service, method, path, body=None):
-    response = requests.request(method, f"{service.url}{path}", json=body, timeout=30)
+def send(service, method, path, body=None, key=""):
+    headers = {"Authorization": f"Bearer {key}"} if key else {}
+    response = requests.request(method, f"{service.url}{path}", json=body, headers=headers, timeout=30)
     response.raise_for_status()
     return response.content and response.json()
 
@@ -102,3 +104,83 @@ def test_previous_release_keeps_the_check_of_an_unfinished_replacement(system):
         book(old, "moved", at("03-12"), place="Hall")
 
         assert json.loads(store.hget(key, "event")).items() >= {"place": "Hall", "checked_date": "digest"}.items()
+
+
+def build_begun_series():
+    """Return a weekly series whose first two meetings are over, and its dates."""
+    start = datetime.now(UTC).replace(second=0, microsecond=0) - timedelta(days=10)
+    days = [str(start.date() + timedelta(weeks=week)) for week in range(6)]
+    slot = {"start": start.isoformat(), "end": (start + timedelta(hours=1)).isoformat(), "timezone": "UTC"}
+    return slot | {"repeat": "weekly", "until": days[-1]}, days
+
+
+def test_sending_the_series_of_the_previous_release_again_changes_no_etag(system):
+    old, new, _ = system
+    begun, days = build_begun_series()
+    single = {name: begun[name].replace(days[0], days[4]) for name in ("start", "end")}
+    bodies = {"plain": FIRST | SEMINAR, "replaced": at("03-04", "15:00") | SEMINAR, "split": begun}
+    for booking_id, body in bodies.items():
+        book(old, booking_id, body, place="Hall")
+    replacements = {
+        "first": at("03-05") | {"booking": "replaced", "replaces": "2030-03-04"},
+        "later": single | {"booking": "split", "replaces": days[4]},
+    }
+    for booking_id, body in replacements.items():
+        book(old, booking_id, body)
+    bodies["split"] |= {"attendees": [BEN]}
+    book(old, "split", bodies["split"], place="Hall")
+
+    def read_etags():
+        return [requests.get(f"{new.url}/bookings/{each}", timeout=30).headers["ETag"] for each in list_ids(new)]
+
+    etags = read_etags()
+    for booking_id in list_ids(new):
+        for reader in (old, new):
+            send(new, "PUT", f"/bookings/{booking_id}", send(reader, "GET", f"/bookings/{booking_id}"))
+    for booking_id, body in (bodies | replacements).items():
+        book(new, booking_id, body, **{"place": "Hall"} if booking_id in bodies else {})
+
+    assert (len(etags), read_etags()) == (6, etags)
+    assert send(new, "GET", "/bookings/replaced")["start"].startswith("2030-03-04")
+
+
+def test_previous_release_keeps_a_skipped_start_and_what_a_replacement_has_inherited(system):
+    old, new, _ = system
+    series = book(new, "seminar", FIRST, **SEMINAR, skipped=["2030-03-04"], place="Hall")
+    link = {"booking": "seminar", "replaces": "2030-03-18"}
+    book(new, "moved", at("03-19"), **link)
+
+    assert requests.put(f"{old.url}/bookings/seminar", json=series, timeout=30).status_code == 400
+    for path in ("/bookings/seminar", "/bookings/moved"):
+        send(old, "PUT", path, send(old, "GET", path) | {"title": "Course"})
+
+    assert send(new, "GET", "/bookings/seminar")["start"] == series["start"]
+    assert book(new, "moved", at("03-19"), **link)["place"] == "Hall"
+
+
+def test_previous_release_keeps_the_earlier_part_of_a_series_from_the_pages(system):
+    old, new, _ = system
+    begun, _ = build_begun_series()
+
+    def list_meetings(service, email):
+        items = send(service, "GET", f"/users/{email}/meetings?start=2020-01-01")["results"]
+        return [(item["title"], len(item["meetings"])) for item in items]
+
+    with requests.Session() as browser:
+        form = browser.get(f"{old.url}/event/book", params=begun | {"attendees": ANN, "title": "Choir"})
+        event_id = browser.post(form.url, read_form(form)).url.rpartition("/")[2]
+        token = {"csrfmiddlewaretoken": read_form(form)["csrfmiddlewaretoken"]}
+        assert browser.post(f"{new.url}/event/{event_id}/invite", token | {"email": BEN}).ok
+    assert list_meetings(old, ANN) == [("Choir", 2), ("Choir", 4)]
+    part_id = json.loads(
+        commands.run("user_service", "list_meetings", ANN, "--from=2020-01-01", "--json", REDIS_URL=system[2]).out
+    )["results"][0]["id"]
+
+    [key] = read_form(form)["key"]
+    for each in (event_id, part_id):
+        send(old, "PATCH", f"/events/{each}", {"title": "Band"}, key)
+    del begun["timezone"]
+    send(new, "PUT", f"/events/{event_id}/slot", begun, key)
+
+    assert [list_meetings(new, email) for email in (ANN, BEN)] == [[("Band", 2), ("Band", 4)], [("Band", 4)]]
+    assert requests.get(f"{new.url}/events/{part_id}", timeout=30).status_code == 404

@@ -32,6 +32,7 @@ class PageBookingSerializer(BookingInputSerializer):
     optional_attendees = EmailListField(default=[], max_length=MAX_PARTICIPANTS)
     search = CharField(required=False, max_length=MAX_QUERY_STRING_LENGTH)
 
+    too_long_hint = ""
     field_names = (
         *("title", "place", "attendees", "start", "end", "timezone", "repeat", "until", "skipped", "buffer"),
         *("optional_attendees", "search"),

@@ -6,12 +6,17 @@ from itertools import count
 import django_redis
 import pytest
 
+from common.clock import current_minute
 from tests.support.api.problems import assert_problem
 from tests.support.meetings.events import ANN, BEN, FIRST, RED, SEMINAR
 from tests.support.meetings.series import DATES, at, regular
 from tests.support.store.crashes import Primaries, run_until_write
 from tests.support.system.commands import call, call_json
+from user_service.contrib.bookings.services.lookups import booking_event_id
+from user_service.contrib.meetings import store
+from user_service.contrib.meetings.services.reserved_time import get_reserved_starts, sync_reservations
 from user_service.contrib.meetings.tasks import sync_stalled_reservations
+from user_service.store import keys
 
 HELD, REST = regular()[:3], regular()[3:]
 AFTERNOON = at("03-18", "15:00")
@@ -95,11 +100,97 @@ def test_date_that_the_same_request_skips_is_not_kept(change, agenda):
 
 
 @pytest.mark.usefixtures("seminar")
-def test_series_that_stays_over_is_corrected(change, travel, agenda):
+@pytest.mark.parametrize("body", [(FIRST, ANN, RED), (at("03-04"),), (at("03-11", "10:00"),)])
+def test_series_that_is_over_gets_no_other_attendees_or_time(change, travel, agenda, body):
     travel("04-16T12:00")
 
-    assert "earlier_parts" not in change(FIRST, ANN, RED).json()
-    assert (agenda(BEN), agenda(RED)) == ([], regular())
+    assert_problem(change(*body), 400, "until: The series has no upcoming date to change")
+    assert (change(title="Course").status_code, agenda(BEN), agenda(RED)) == (200, regular(), [])
+
+
+@pytest.mark.usefixtures("seminar")
+def test_later_end_resumes_a_series_without_meetings_in_the_break(change, book, travel, agenda):
+    book("other", at("04-22", "10:00"))
+    travel("04-30T12:00")
+
+    first, repeated = (change(until="2030-05-06") for _ in range(2))
+
+    assert (len(first.json()["earlier_parts"]), repeated["ETag"]) == (1, first["ETag"])
+    assert agenda() == [*regular(), "04-22T10:00", "05-06T10:00"]
+
+
+@pytest.mark.parametrize("fields", [{"skipped": ["2030-04-08"]}, {"until": "2030-04-01"}])
+def test_past_date_is_not_added_over_another_meeting(change, book, travel, agenda, fields):
+    change(**fields)
+    book("other", at("04-08"), BEN)
+    travel("04-16T12:00")
+
+    refusal = assert_problem(change(), 409)
+
+    assert (refusal["absences"], refusal["because"]) == ({BEN: ["2030-04-08"]}, {BEN: "calendar"})
+    assert "04-08T10:00" not in agenda()
+    for allowance in ({"booking": "other"}, {"if_free": False}):
+        assert (change(**allowance).status_code, agenda()) == (200, regular())
+        change(**fields)
+
+
+@pytest.mark.usefixtures("seminar")
+@pytest.mark.parametrize("now", ["03-01T12:00", "03-20T12:00"])
+def test_first_date_is_skipped_and_restored_without_moving_start(change, travel, agenda, read, now):
+    travel(now)
+
+    assert change(skipped=["2030-03-04"]).json()["start"] == "2030-03-04T10:00:00+01:00"
+    assert (agenda(), "earlier_parts" in read()) == (regular()[1:], False)
+    assert (change().status_code, agenda()) == (200, regular())
+
+
+def test_start_stays_as_sent_after_a_holiday(change):
+    tags = [change(start, skipped=["2030-03-04"]) for start in (FIRST, at("03-11", "10:00"))]
+
+    assert tags[1].json()["start"] == "2030-03-11T10:00:00+01:00"
+    assert tags[0]["ETag"] != tags[1]["ETag"]
+
+
+@pytest.mark.usefixtures("part_id")
+def test_next_date_after_a_part_is_restored_with_the_old_start(change, agenda):
+    change(FIRST, ANN, RED, skipped=["2030-03-25"])
+
+    assert (change(FIRST, ANN, RED).status_code, agenda()) == (200, regular())
+
+
+def test_next_date_is_restored_in_a_week_that_has_had_a_meeting(begun, change, agenda):
+    change(at("03-21"))
+    expected = agenda()
+    change(at("03-21"), skipped=["2030-03-21"])
+
+    assert (change(at("03-07")).status_code, agenda()) == (200, expected)
+
+
+@pytest.mark.usefixtures("begun")
+@pytest.mark.parametrize("fields", [{"place": "Room 2"}, {"description": "Bring a pen"}, {"buffer": 5}])
+def test_new_text_or_buffer_makes_no_part(change, fields):
+    assert "earlier_parts" not in change(**fields).json()
+
+
+@pytest.mark.usefixtures("begun")
+@pytest.mark.parametrize("method", ["PUT", "DELETE"])
+def test_running_meeting_stays_reserved_while_its_series_is_split(api_request, change, travel, method):
+    restore = Primaries([django_redis.get_redis_connection()]).snapshot()
+    send = partial(change, FIRST, ANN) if method == "PUT" else partial(api_request, method, "/bookings/seminar")
+
+    def is_reserved():
+        return bool(get_reserved_starts([BEN], current_minute(), current_minute() + 1))
+
+    for number in count(1):
+        restore()
+        travel("03-25T10:10")
+        if not run_until_write(send, number):
+            break
+        assert is_reserved()
+        travel("03-25T10:11")
+        sync_reservations(booking_event_id("seminar"))  # the worker or a repeat may take the series first
+        assert is_reserved()
+    assert number > 2
 
 
 @pytest.mark.usefixtures("seminar")
@@ -127,7 +218,7 @@ def test_upcoming_meeting_cannot_move_to_an_hour_that_has_passed(change, travel,
 
     rejected = change(at("03-04", time))
 
-    assert_problem(rejected, 400, "start: This would move the meeting on 2030-03-18 to a time that has passed. Send")
+    assert_problem(rejected, 400, "start: This would move the meeting on 2030-03-18 to a time that has passed. Choose")
     assert agenda() == regular()
     assert change(at("03-25", time)).status_code == 200
 
@@ -299,9 +390,8 @@ def test_meeting_after_a_split_stays_with_its_series(change, book, travel, agend
 
     assert_problem(book(part_id, FIRST, repeat="weekly", until="2030-03-18"), 400, "until: An earlier part")
     assert_problem(book("seminar", FIRST), 400, "start: The meeting on 2030-03-04 belongs to an earlier part")
-    for _ in range(2):
-        change(at("03-18", "07:00"), ANN)
-        assert agenda() == HELD[:2] + [f"{day}T07:00" for day in DATES[2:]]
+    assert_problem(change(at("03-18", "07:00"), ANN), 400, "until: The series has no upcoming date")
+    assert agenda() == regular()
 
 
 def test_show_event_has_the_expiry_of_a_booking(part_id):
@@ -524,9 +614,7 @@ def part_with_first_date(seminar, change, move, travel, api_request):
 
 
 def test_first_date_is_restored_in_its_part_once_its_replacement_is_canceled(part_with_first_date, book, agenda):
-    start = at("03-11", "10:00")
-
-    assert book(part_with_first_date, start, repeat="weekly", until="2030-03-18", skipped=[]).status_code == 200
+    assert book(part_with_first_date, FIRST, repeat="weekly", until="2030-03-18", skipped=[]).status_code == 200
 
     assert agenda() == regular()
 
@@ -572,12 +660,13 @@ def test_restored_date_does_not_double_the_meeting_of_a_part(change, agenda):
 
 
 @pytest.mark.usefixtures("begun")
-def test_skipping_and_restoring_a_date_that_the_series_never_had_adds_no_meeting(change, agenda):
+def test_date_in_a_week_that_has_had_its_meeting_cannot_be_restored(change, agenda):
     change(at("03-07"))
     expected = agenda()
     change(at("03-07"), skipped=["2030-03-21"])
 
-    assert (change(at("03-07")).status_code, agenda()) == (200, expected)
+    assert_problem(change(at("03-07")), 400, "skipped: The series cannot get 2030-03-21 back")
+    assert agenda() == expected
 
 
 @pytest.mark.parametrize("is_canceled", [False, True])
@@ -626,3 +715,54 @@ def test_repeat_of_a_request_that_ended_a_series_does_not_book_it_again(change, 
 
     for _ in range(2):
         assert (change(AFTERNOON, until="2030-03-18").status_code, agenda()) == (200, HELD)
+
+
+@pytest.mark.usefixtures("seminar")
+def test_later_hour_after_a_cancellation_counts_if_the_part_is_older(change, travel, api_request, agenda):
+    travel("03-18T12:00")
+    change(FIRST, ANN, RED)
+    api_request("DELETE", "/bookings/seminar")
+
+    assert (change(AFTERNOON).status_code, agenda()[2:4]) == (201, ["03-18T10:00", "03-18T15:00"])
+
+
+@pytest.mark.usefixtures("begun")
+def test_delete_event_keeps_the_past_and_cancels_the_replacements(move, agenda):
+    move("04-01", at("04-02"))
+
+    part = call_json("delete_event", "seminar", "--yes")["earlier_part"]
+
+    assert (part["title"], agenda()) == ("Interview", HELD)
+    assert (call("delete_event", part["id"], "--yes").out, agenda()) == ("deleted Interview\n", [])
+
+
+@pytest.mark.usefixtures("begun")
+def test_delete_event_says_where_the_title_stays(api_request):
+    output = call("delete_event", "seminar", "--yes").out
+
+    [part] = api_request("GET", "/bookings?start=2030-01-01").json()["results"]
+    assert f"The begun meetings and the title stay in {part['id']}." in output
+
+
+def test_delete_event_reaches_the_replacements_of_a_series_that_has_ended(change, move, agenda):
+    change(until="2030-03-04")
+    move("03-04", at("03-05"))
+
+    assert ([call("delete_event", "seminar", "--yes").code for _ in range(2)], agenda()) == ([0, 1], [])
+
+
+def test_links_of_expired_bookings_are_dropped_by_the_next_change(seminar, change, move, travel, settings, read):
+    move("03-04", at("03-05"))
+    for now, attendees in {"03-12T12:00": (ANN, RED), "03-19T12:00": (ANN, BEN)}.items():
+        travel(now)
+        change(FIRST, *attendees)
+    for booking_id in ("moved", *read()["earlier_parts"]):
+        django_redis.get_redis_connection().delete(keys.event(booking_event_id(booking_id)))
+    settings.BOOKING_DAYS = 30
+    travel("04-20T12:00")
+
+    def count_links(title):
+        assert change(title=title).json()["start"] == "2030-03-25T10:00:00+01:00"
+        return len(store.get(booking_event_id("seminar")).event.links)
+
+    assert [count_links("Interview"), count_links("Course"), count_links("Course")] == [3, 1, 1]

@@ -115,7 +115,7 @@ def test_earlier_part_keeps_a_replaced_date_skipped_and_its_erasure_cancels_noth
 
     assert book(part_id, FIRST, repeat="weekly", until="2030-03-18").json()["skipped"] == ["2030-03-11"]
     assert [cancel(part_id), cancel(part_id)] == [204, 404]
-    assert agenda(BEN) == ["03-22T10:30"]
+    assert agenda()[0] == "03-22T10:30"
 
 
 @pytest.mark.parametrize("is_single", [False, True])
@@ -123,11 +123,24 @@ def test_earlier_end_cancels_replacements_beyond_it_by_both_date_and_time(move, 
     move("03-11", at("04-02"), to="postponed")
     move("04-01", at("03-12"), to="brought-forward")
     move("04-08", at("04-09"), to="beyond")
+    move("03-25", at("03-18", "15:00"), to="on-the-last-date")
 
     response = book("seminar", at("03-18", "10:00")) if is_single else change(until="2030-03-18")
 
-    assert [each["id"] for each in response.json()["replacements"]] == ["postponed", "brought-forward"]
-    assert agenda()[-3:] == ["03-12T10:30", "03-18T10:00", "04-02T10:30"]
+    assert [each["id"] for each in response.json()["replacements"]] == [
+        "postponed",
+        "on-the-last-date",
+        "brought-forward",
+    ]
+    assert agenda()[-4:] == ["03-12T10:30", "03-18T10:00", "03-18T15:00", "04-02T10:30"]
+
+
+def test_earlier_end_keeps_the_replacement_of_the_new_last_date(move, change, agenda):
+    move("03-18", at("03-19"))
+
+    change(until="2030-03-18")
+
+    assert agenda()[-1] == "03-19T10:30"
 
 
 def test_replacement_that_later_moves_beyond_the_end_stays(move, change, book, agenda):
@@ -407,9 +420,9 @@ def test_change_that_would_apply_to_no_meeting_is_rejected(move, change, travel,
     move("04-15", at("04-23"))
     travel("04-17T12:00")
 
-    assert_problem(change(FIRST, ANN, RED), 400, "until: All meetings of this series have begun")
+    assert_problem(change(FIRST, ANN, RED), 400, "until: The series has no upcoming date to change")
     assert change(FIRST, ANN, RED, until="2030-04-29").status_code == 200
-    assert agenda(RED) == ["04-22T10:00", "04-29T10:00"]
+    assert agenda(RED) == ["04-22T10:00", "04-23T10:30", "04-29T10:00"]
 
 
 def test_killed_replacement_is_not_linked_to_another_series_with_that_id(move, change, cancel, read):
@@ -424,3 +437,27 @@ def test_killed_replacement_is_not_linked_to_another_series_with_that_id(move, c
     change()
 
     assert_problem(send(), 400, "replaces: The meeting on 2030-03-11 was changed in the meantime")
+
+
+def test_put_between_a_killed_delete_and_its_repeat_leaves_no_replacement(move, change, cancel, agenda, travel):
+    move("03-11", at("03-12"))
+    restore = Primaries([django_redis.get_redis_connection()]).snapshot()
+
+    for number in count(1):
+        restore()
+        travel("03-01T12:00")
+        if not run_until_write(partial(cancel, "seminar"), number):
+            break
+        assert (change().status_code in (200, 201), cancel("seminar"), agenda()) == (True, 204, [])
+    assert number > 2
+
+
+def test_successor_on_another_weekday_cannot_skip_the_old_dates(move, change, book, agenda):
+    change(skipped=["2030-03-25"])
+    move("04-01", at("04-02"))
+    send = partial(book, "next", at("03-21"), **SEMINAR, booking="seminar")
+
+    refusal = assert_problem(send(skipped=["2030-03-25", "2030-04-01"]), 400, "skipped")
+
+    assert [error["message"].split()[-8] for error in refusal["errors"]] == ["2030-03-28", "2030-04-04"]
+    assert send(skipped=["2030-03-28", "2030-04-04"]).status_code == 201

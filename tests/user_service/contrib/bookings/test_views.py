@@ -558,8 +558,8 @@ def test_past_booking_can_be_corrected_for_thirty_days(api_request: Any, book: A
     [
         ({"until": "2030-04-15"}, "until: This field requires `repeat`."),
         ({"repeat": "weekly"}, "until: A series needs its last date."),
-        (SEMINAR | {"until": "2031-04-15"}, "until: The last date must be after the start, by at most 366 days."),
-        (SEMINAR | {"skipped": ["2030-03-04"]}, "skipped: The first meeting is on this date. Choose a later start."),
+        (SEMINAR | {"until": "2031-04-15"}, "until: The last date must be after the start, by at most 366 days. To ex"),
+        (SEMINAR | {"until": "2030-03-04", "skipped": ["2030-03-04"]}, "skipped: This skips all dates."),
         (SEMINAR | {"repeat": "monthly", "start": "2030-03-29T10:00", "end": "2030-03-29T11:00"}, "start: Not every"),
         ({"booking": "a b"}, "booking: Use up to 100 printable ASCII"),
     ],

@@ -129,7 +129,7 @@ class MovedDateSerializer(ServiceSerializer):
     end = serializers.DateTimeField()
 
 
-def validate_series_fields(attrs: Mapping[str, Any]) -> None:
+def validate_series_fields(attrs: Mapping[str, Any], too_long_hint: str = "") -> None:
     """Raise ValidationError unless the values of a SeriesFieldsSerializer fit together, and fit `start`."""
     if "repeat" not in attrs:
         if stray_fields := [name for name in ("until", "skipped") if name in attrs]:
@@ -139,7 +139,8 @@ def validate_series_fields(attrs: Mapping[str, Any]) -> None:
         raise ValidationError({"until": gettext("A series needs its last date.")}, code="required")
     elif not 0 <= (attrs["until"] - attrs["start"].date()).days <= MAX_SERIES_DAYS:
         message = gettext("The last date must be after the start, by at most %(count)s days.")
-        raise ValidationError({"until": message % {"count": MAX_SERIES_DAYS}}, code="invalid_window")
+        hint = too_long_hint if attrs["until"] > attrs["start"].date() else ""
+        raise ValidationError({"until": message % {"count": MAX_SERIES_DAYS} + hint}, code="invalid_window")
 
 
 def to_slot(attrs: Mapping[str, Any]) -> Slot:

@@ -29,6 +29,7 @@ from user_service.store.users import MAX_ATTEMPTS
 LEASE_SECONDS = 5
 # The hash `keys.pending_reservations` has a field for each email that needs a sync, and this one for the lease token.
 _LEASE_FIELD = "turn"
+_PART_PREFIX = "part:"  # of a further field, with the id of a new earlier part
 
 
 class Lease(NamedTuple):
@@ -37,6 +38,7 @@ class Lease(NamedTuple):
     Attributes:
         aggregate: The event at `revision`, or None if it was deleted.
         emails: The users whose reservations may be out of date.
+        part_ids: The earlier parts that have taken meetings of the event, and may not have reserved them yet.
     """
 
     event_id: str
@@ -44,6 +46,7 @@ class Lease(NamedTuple):
     revision: str
     aggregate: EventAggregate | None
     emails: list[str]
+    part_ids: list[str]
 
 
 def acquire_lease(event_id: str, extra_emails: Collection[str] = ()) -> Lease:
@@ -63,7 +66,8 @@ def acquire_lease(event_id: str, extra_emails: Collection[str] = ()) -> Lease:
         aggregate = without_deleted_users(decode_aggregate(event_id, fields, None)) if fields else None
         revision = fields.get(REVISION_FIELD, b"").decode()
         previous_token = pending.pop(_LEASE_FIELD, b"")
-        emails = sorted({*extra_emails, *pending})
+        part_ids = [name.removeprefix(_PART_PREFIX) for name in pending if "@" not in name]
+        emails = sorted({*extra_emails, *(name for name in pending if "@" in name)})
         if emails:
             commands = [
                 command("HDEL", sync_key, _LEASE_FIELD),
@@ -74,7 +78,7 @@ def acquire_lease(event_id: str, extra_emails: Collection[str] = ()) -> Lease:
             commands = _build_dequeue_sync_commands(event_id)
         conditions = if_revision_is(event_id, revision) | if_lease_is(event_id, previous_token)
         if write(compare_and_set(conditions, commands, locks.build_references(extra_emails))):
-            return Lease(event_id, token, revision, aggregate, emails)
+            return Lease(event_id, token, revision, aggregate, emails, part_ids)
     raise TooManyEventChanges
 
 
@@ -125,6 +129,11 @@ def build_enqueue_sync_commands(event_id: str, emails: Collection[str]) -> list[
         command("EXPIRE", sync_key, int(RETENTION.total_seconds())),
         _build_takeover_command(event_id),
     ]
+
+
+def build_part_first_command(event_id: str, part_id: str) -> Command:
+    """Return the command that makes the queued sync of a series wait for that of its new earlier part."""
+    return command("HSET", keys.pending_reservations(event_id), _PART_PREFIX + part_id, "")
 
 
 def if_lease_is(event_id: str, token: str | bytes) -> Conditions:

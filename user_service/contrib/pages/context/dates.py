@@ -15,6 +15,7 @@ from user_service.contrib.meetings.models import EventAggregate, Participant, Sl
 from user_service.contrib.meetings.models.attendance import compute_left_out
 from user_service.contrib.meetings.models.change_rules import Conflicts
 from user_service.contrib.meetings.permissions import Credentials
+from user_service.contrib.meetings.services.earlier_parts import can_restore
 from user_service.contrib.meetings.services.rsvp import get_busy_absences
 
 EXPANDED_DATES = 4  # later dates are collapsed
@@ -135,9 +136,10 @@ def build_date_list(
             conflict_names=_format_names([name for name, slots in conflicts_of_others.items() if slot in slots]),
         )
 
-    now = to_epoch_minutes(timezone.now())
+    now = timezone.now()
     slots = sorted(event.slots_by_date.items(), key=itemgetter(1))
-    rows = [build_row(day, slot) for day, slot in slots if slot[1] > now]
+    upcoming = [(day, slot) for day, slot in slots if slot[1] > to_epoch_minutes(now)]
+    rows = [build_row(day, slot) for day, slot in upcoming if day in meetings or can_restore(event, day, now)]
     return DateList(rows, changed_date) if rows else None
 
 

@@ -62,8 +62,18 @@ def test_hidden_replacement_is_omitted_and_cannot_be_canceled_with_its_series(sc
 def test_hidden_series_is_omitted_from_its_replacement(school, root, replace_date, api_request):
     replace_date(school, ANN)
     api_request("PUT", SERIES, root, lesson(7, BOB, **WEEKLY))
+    api_request("PUT", MOVED, root, lesson(21, ANN))
 
-    assert "replacement_for" not in api_request("GET", MOVED, school).json()
+    assert api_request("GET", MOVED, school).json().keys() & {"id", "replacement_for"} == {"id"}
+
+
+def test_hidden_replacement_is_not_changed_with_its_series(school, root, replace_date, api_request):
+    replace_date(root, BOB)
+
+    response = api_request("PUT", SERIES, school, lesson(7, ANN, **WEEKLY, title="Piano"))
+
+    assert "moved" not in assert_problem(response, 403, "This would also change a replacement")["detail"]
+    assert [api_request("GET", path, root).json()["title"] for path in (SERIES, MOVED)] == ["Lesson", "Lesson"]
 
 
 def test_hidden_earlier_part_is_not_named(school, create_token, root, api_request, time_machine):
@@ -86,6 +96,9 @@ def test_inherited_invitee_does_not_reveal_the_new_email_of_a_hidden_user(
 
     assert replace_date(root, ANN).json()["invite"] == ["secret@example.org"]
     assert api_request("GET", MOVED, school).status_code == 403
+    api_request("PUT", SERIES, root, lesson(7, ANN, **WEEKLY, title="Lesson"))
+    api_request("PUT", MOVED, root, lesson(21, ANN, invite=["secret@example.org"]))
+    assert api_request("GET", SERIES, school).json().keys() & {"id", "replacements"} == {"id"}
 
 
 def test_id_that_has_kept_links_keeps_its_owner(school, root, create_token, replace_date, api_request):
