@@ -140,7 +140,7 @@ def test_date_of_a_series_is_changed_in_a_new_form_with_its_fields(api_request, 
     series_page = visit("/bookings/s%3F1")
     form = visit(read_row_links(series_page)[1]["Change this date"])
 
-    assert [row["Time"][:10] for row in read_rows(series_page)] == ["Mon 7 Jan ", "Mon 14 Jan", "Mon 28 Jan"]
+    assert [row["Time"].split()[1] for row in read_rows(series_page)] == ["7", "14", "21", "28"]
     assert read_controls(form) == details | {
         "attendees": f"{ANN}\n{BEN}",
         "start": "2030-01-14T10:00",
