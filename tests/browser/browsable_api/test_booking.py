@@ -84,3 +84,27 @@ def test_list_shows_only_conflicts_on_request_and_a_long_title_squeezes_nothing(
     expect(rows).to_have_count(1)
     page.get_by_role("link", name="Show all rows").click()
     expect(rows).to_have_count(2)
+
+
+def test_form_asks_before_another_weekday_drops_the_last_meeting(system, bob, open_page):
+    url = f"{system.users}/bookings/term"
+    slot = {"start": "2030-02-04T21:00", "end": "2030-02-04T22:00", "timezone": "Europe/Berlin", "if_free": False}
+    series = {"title": "Term", "attendees": [bob], **slot, "repeat": "weekly", "until": "2030-02-19"}
+    requests.put(url, json=series, timeout=30).raise_for_status()
+    page, questions = open_page(url), []
+    page.on("dialog", lambda dialog: (questions.append(dialog.message), dialog.dismiss()))
+
+    def send(day, until):
+        for name, text in {"start": f"{day} 21:00", "end": f"{day} 22:00", "until": until}.items():
+            page.locator(f"#put [name={name}]").fill(text)
+        page.locator("#put [name=if_free]").evaluate("control => { control.value = 'false'; }")
+        page.get_by_role("button", name="PUT").click()
+
+    send("2030-02-05", "2030-02-19")
+    expect(page.locator("tbody tr").last).to_contain_text("Tue 19 Feb")
+    send("2030-02-10", "2030-02-19")
+    send("2030-02-10", "2030-02-24")
+    expect(page.locator("tbody tr").last).to_contain_text("Sun 24 Feb")
+
+    assert questions == ["On that weekday, the meeting of Tue 19 Feb 2030 lies after Until. Drop this meeting?"]
+    assert requests.delete(url, timeout=30).ok
