@@ -461,3 +461,16 @@ def test_successor_on_another_weekday_cannot_skip_the_old_dates(move, change, bo
 
     assert [error["message"].split()[-8] for error in refusal["errors"]] == ["2030-03-28", "2030-04-04"]
     assert send(skipped=["2030-03-28", "2030-04-04"]).status_code == 201
+
+
+def test_booking_with_links_gets_no_304(move, change, api_request):
+    def revalidate(booking_id, meanwhile=lambda: None):
+        etag = api_request("GET", f"/bookings/{booking_id}")["ETag"]
+        meanwhile()
+        return api_request("GET", f"/bookings/{booking_id}", **{"If-None-Match": etag})
+
+    assert revalidate("seminar").status_code == 304
+    move("03-11", at("03-12"))
+
+    assert revalidate("moved", partial(change, at("03-07"))).json()["replacement_for"]["date"] == "2030-03-14"
+    assert revalidate("seminar").status_code == 200
