@@ -16,12 +16,12 @@ from user_service.contrib.meetings import store
 from user_service.contrib.meetings.models import Event, EventAggregate, MovedDate, Series, Slot, change_rules
 from user_service.contrib.meetings.models.change_rules import IfBusy, Outcome
 from user_service.contrib.meetings.permissions import Credentials
-from user_service.contrib.meetings.services.booking import (
+from user_service.contrib.meetings.services.changes import change_meeting, preview_change
+from user_service.contrib.meetings.services.page_bookings import (
     check_can_book,
     get_reinvitable_participants,
     with_booking_time,
 )
-from user_service.contrib.meetings.services.changes import change_meeting, preview_change
 from user_service.contrib.meetings.services.previews import BookingPreview
 from user_service.contrib.meetings.services.validation import build_field_error
 

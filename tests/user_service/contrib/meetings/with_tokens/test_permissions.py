@@ -41,8 +41,8 @@ from user_service.contrib.meetings.models import (
 from user_service.contrib.meetings.permissions import REQUESTS_PER_MINUTE, Credentials, RateLimit
 from user_service.contrib.meetings.services.agenda import get_contacts, get_user_meetings
 from user_service.contrib.meetings.services.availability import get_availability_by_user_id, get_conflicts
-from user_service.contrib.meetings.services.booking import get_reinvitable_participants
 from user_service.contrib.meetings.services.moved_dates import move_date
+from user_service.contrib.meetings.services.page_bookings import get_reinvitable_participants
 from user_service.contrib.meetings.services.reserved_time import sync_reservations
 from user_service.contrib.meetings.services.rsvp import (
     check_can_decline,

@@ -1,4 +1,4 @@
-"""Check whom a caller may book, and set or change the time of a booking."""
+"""Check whom a caller may book on the pages, and set or change the time of such a booking."""
 
 from collections.abc import Collection, Iterable
 from dataclasses import replace
