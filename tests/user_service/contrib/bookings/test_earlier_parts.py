@@ -152,16 +152,16 @@ def test_start_stays_as_sent_after_a_holiday(change):
 
 
 @pytest.mark.usefixtures("part_id")
-def test_next_date_after_a_part_is_restored_with_the_old_start(change, agenda):
-    change(FIRST, ANN, RED, skipped=["2030-03-25"])
+def test_next_date_after_a_part_is_restored_with_the_start_as_read(change, api_request, agenda):
+    series = change(FIRST, ANN, RED, skipped=["2030-03-25"]).json()
 
-    assert (change(FIRST, ANN, RED).status_code, agenda()) == (200, regular())
+    assert (api_request("PUT", "/bookings/seminar", series | {"skipped": []}).status_code, agenda()) == (200, regular())
 
 
 def test_next_date_is_restored_in_a_week_that_has_had_a_meeting(begun, change, agenda):
     change(at("03-21"))
     expected = agenda()
-    change(at("03-21"), skipped=["2030-03-21"])
+    assert change(at("03-07"), skipped=["2030-03-21"]).status_code == 200
 
     assert (change(at("03-07")).status_code, agenda()) == (200, expected)
 
