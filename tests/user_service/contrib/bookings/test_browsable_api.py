@@ -198,6 +198,8 @@ def test_link_changes_only_the_time_in_the_form_and_saves_nothing(api_request, b
         ("/bookings?draft=new&booking=series&replaces=x", 400, "replaces: "),
         ("/bookings?draft=new&start=x", 400, "start: "),
         ("/bookings?draft=new&timezone=x", 400, "timezone: "),
+        ("/bookings?draft=new&attendees[0][email]=x", 400, "Write attendees, without []."),
+        ("/bookings/series?draft=skip&date[]=2030-01-07", 400, "Write date, without []."),
         ("/bookings/series?draft=x", 400, "draft: "),
         ("/bookings/series?draft=new", 400, "This id has a booking now"),
     ],
