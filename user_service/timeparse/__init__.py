@@ -23,18 +23,6 @@ from user_service.timeparse.ranges import (
     normalize_time,
 )
 
-__all__ = [
-    "MIDNIGHT",
-    "AmbiguousRangeError",
-    "NightError",
-    "has_am_or_pm",
-    "normalize_time",
-    "parse_days",
-    "parse_partial_week",
-    "parse_ranges",
-    "parse_times",
-]
-
 _NO_DAY = ""  # the `day` of a range in a text without days
 
 
