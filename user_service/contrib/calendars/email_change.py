@@ -17,7 +17,7 @@ from user_service.exceptions import CannotChangeEmail
 from user_service.models import User
 
 
-def validate_credentials(user: User) -> None:
+def validate_credentials(*, user: User, **kwargs: object) -> None:
     """Raise CannotChangeEmail unless the credentials of all calendars can be encrypted for another email."""
     for calendar in store.get_calendars_with_caches(user.email).values():
         if not can_decrypt(calendar, user):
@@ -27,7 +27,7 @@ def validate_credentials(user: User) -> None:
             )
 
 
-def copy_calendars(old_user: User, new_user: User, warn: Callable[[str], None]) -> None:
+def copy_calendars(*, old_user: User, new_user: User, warn: Callable[[str], None], **kwargs: object) -> None:
     """Replace the calendars under the new email by those under the old one.
 
     If CALENDAR_KEYS has changed since an interrupted attempt, warn of each calendar that cannot be decrypted. The copy

@@ -1,4 +1,4 @@
-"""The receivers with which `show_event` lists the recipients of an event, and sends an invitation again."""
+"""The receiver with which `show_event` lists the recipients of an event."""
 
 from dataclasses import asdict
 from datetime import UTC, datetime
@@ -17,10 +17,6 @@ def build_recipient_section(*, aggregate: EventAggregate, **kwargs: Any) -> Sect
     records = [_serialize(delivery) for delivery in deliveries.get_deliveries(aggregate)]
     rows = [[record[column] or EMPTY_CELL for column in _COLUMNS] for record in records]
     return Section("recipients", records, _COLUMNS, rows)
-
-
-def resend_invitation(*, aggregate: EventAggregate, email: str, **kwargs: Any) -> None:
-    deliveries.resend_invitation(aggregate, email)
 
 
 def _serialize(delivery: Delivery) -> dict[str, Any]:
