@@ -63,11 +63,13 @@ def parse_schedule_form(data: QueryDict, aggregate: EventAggregate, page_tz: Zon
         names = [participant.name for participant in aggregate.participants.values()]
         needs = Needs(names, known_absences=_parse_absences(data.get("absences", "")))
 
+    own_starts = {own_start for own_start, _ in event.meetings}
+    if not (start or slot[0] in own_starts):  # first, or a mistyped year would be blamed on `until`
+        validate_not_past([slot], timezone.now())
     series_data = _get_series_data(data, event, slot, page_tz, skipped=names_or_dates)
     values = ScheduleSerializer.parse({**format_api_slot(slot, event.tz), **series_data})
     requested = replace(event, slot=to_slot(values), series=to_series(values))
     requested = change_rules.carry_skipped_dates(event, requested, keeps_first_date=not start)
-    own_starts = {own_start for own_start, _ in event.meetings}
     if added := [meeting for meeting in requested.meetings if meeting[0] not in own_starts]:
         validate_not_past(added[:1], timezone.now())
     return ScheduleRequest(requested, needs)

@@ -191,6 +191,7 @@ def test_way_back_keeps_what_was_typed(visitor: Client, poll: str, begin: str, l
     [
         ({"begin": "2029-12-18T09:00"}, "begin", "This time has passed."),
         ({"begin": "2029-12-18T19:00"}, "begin", "This time has passed."),  # also outside the hours
+        ({"begin": "2029-01-16T09:00"}, "begin", "This time has passed."),  # also over a year before Until
         ({"begin": ""}, "begin", "Choose a day and a time."),
         ({"begin": "2030-03-05T09:00"}, "until", "Choose a last date within a year after the start."),
         ({"begin": "2030-01-15T09:00", "until": ""}, "until", "Choose a last date within a year after the start."),
