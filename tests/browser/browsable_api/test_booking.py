@@ -106,5 +106,7 @@ def test_form_asks_before_another_weekday_drops_the_last_meeting(system, bob, op
     send("2030-02-10", "2030-02-24")
     expect(page.locator("tbody tr").last).to_contain_text("Sun 24 Feb")
 
-    assert questions == ["On that weekday, the meeting of Tue 19 Feb 2030 lies after Until. Drop this meeting?"]
+    assert questions == [
+        "On that weekday, the meeting of Tue 19 Feb 2030 lies after Until. Drop it? If not, move Until."
+    ]
     assert requests.delete(url, timeout=30).ok
