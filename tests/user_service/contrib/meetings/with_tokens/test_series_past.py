@@ -71,6 +71,16 @@ def test_operator_erases_the_part_in_a_second_step(begun):
     assert ("earlier_part" in call_json("delete_event", part["id"], "--yes"), begun.agenda("Ben")) == (False, [])
 
 
+def test_outdated_link_names_the_past_dates_that_it_books(page, office):
+    url, note = office.build_booking_url(WEEKLY, "Cleo"), "This also books dates that have passed"
+    page.cancel()
+    assert note not in office.browsers["Ann"].get(url).text
+
+    page.travel("03-20T12:00")
+
+    assert f"{note}: Mon 11 Mar and Mon 18 Mar." in office.browsers["Ann"].get(url).text
+
+
 def test_form_cannot_book_the_past_of_its_canceled_series_again(office):
     url = office.build_booking_url(WEEKLY, "Ben")
     form = read_form(office.browsers["Ann"].get(url))
