@@ -1,6 +1,7 @@
 """The worker links the replacements of 2.2, and the previous release keeps the links of this one."""
 
 import json
+import re
 from datetime import UTC, datetime, timedelta
 
 import pytest
@@ -9,7 +10,7 @@ import requests
 
 from tests.support.meetings.events import ALWAYS, ANN, BEN, FIRST, SEMINAR
 from tests.support.meetings.series import at
-from tests.support.pages.parsing import read_form
+from tests.support.pages.parsing import BROWSER, read_form
 from tests.support.system import commands
 from tests.support.system.releases import PREVIOUS_RELEASE, OldService, unpack_release
 from tests.support.system.servers import Redis, Service
@@ -142,6 +143,15 @@ def test_sending_the_series_of_the_previous_release_again_changes_no_etag(system
 
     assert (len(etags), read_etags()) == (6, etags)
     assert send(new, "GET", "/bookings/replaced")["start"].startswith("2030-03-04")
+
+
+def test_holiday_before_the_start_of_a_series_of_the_previous_release_is_no_canceled_date(system):
+    old, new, _ = system
+    book(old, "seminar", FIRST, **SEMINAR, skipped=["2030-02-11", "2030-03-11"])
+
+    page = requests.get(f"{new.url}/bookings/seminar", headers={"Accept": BROWSER}, timeout=30)
+
+    assert re.findall(r"draft=restore&amp;date=([\d-]+)", page.text) == ["2030-03-11"]
 
 
 def test_previous_release_keeps_a_skipped_start_and_what_a_replacement_has_inherited(system):
