@@ -230,6 +230,14 @@ def test_upcoming_meeting_cannot_move_to_a_weekday_that_has_passed(change, trave
     assert_problem(change(FIRST), 400, "start: This would move the meeting on 2030-03-21")
 
 
+def test_monthly_series_can_become_weekly_on_a_weekday_that_has_passed_in_this_month(change, travel, agenda):
+    change(at("02-25"), repeat="monthly")
+    travel("03-13T12:00")
+
+    assert change(at("02-26"), until="2030-03-31").status_code == 200
+    assert agenda() == ["02-25T10:30", "03-19T10:30", "03-26T10:30"]
+
+
 def test_request_that_names_a_meeting_of_an_earlier_part_is_told_its_id(part_id, change, move, agenda):
     for field, response in {
         "skipped": change(FIRST, ANN, RED, skipped=["2030-03-11"]),
