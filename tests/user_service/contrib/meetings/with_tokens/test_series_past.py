@@ -214,6 +214,39 @@ def test_moved_date_counts_as_a_date_ahead(page):
     assert (page.agenda("Ann"), len(page.items("Ann"))) == ([HELD[0], *REST], 1)
 
 
+@pytest.mark.parametrize("begin", ["03-14T09:00", "04-04T09:00"])
+def test_upcoming_moved_date_outlasts_a_later_weekday_in_a_week_that_has_met(page, begin):
+    page.move("03-18", "04-10T12:00")
+    page.travel("03-26T12:00")
+
+    page.reschedule(begin, until="2030-04-07")
+
+    assert page.agenda("Ben") == [HELD[0], REST[0], "04-04T09:00", "04-10T12:00"]
+
+
+@pytest.fixture
+def only_moved(page):
+    """An earlier part has all regular dates, and one moved date is ahead."""
+    page.move("03-18", "04-10T09:00")
+    page.travel("04-03T12:00")
+    page.invite("Cleo")
+    return page
+
+
+def test_last_moved_date_can_be_canceled_after_a_split(only_moved, office):
+    assert office.organize(f"{only_moved.path}/slot", skip="2030-03-18").status_code == 302
+
+    assert only_moved.remove("Cleo").status_code == 400
+    assert [only_moved.agenda(name) for name in ("Ben", "Cleo")] == [[HELD[0], *REST], []]
+
+
+@pytest.mark.parametrize(("begin", "added"), [("03-11T09:00", "04-08T09:00"), ("03-21T15:00", "04-11T15:00")])
+def test_series_with_only_a_moved_date_resumes_with_an_old_start(only_moved, begin, added):
+    assert only_moved.reschedule(begin, until="2030-04-14").status_code == 302
+
+    assert only_moved.agenda("Ben") == sorted([HELD[0], *REST, "04-10T09:00", added])
+
+
 def test_api_can_send_its_old_start_and_skip_the_first_date(begun, office):
     slot = {"start": "2030-03-11T09:00+01:00", "end": "2030-03-11T10:00+01:00"}
     series = slot | {"repeat": "weekly", "until": "2030-04-01", "skipped": ["2030-03-11"]}
