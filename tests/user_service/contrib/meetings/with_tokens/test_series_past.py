@@ -237,6 +237,7 @@ def test_last_moved_date_can_be_canceled_after_a_split(only_moved, office):
     assert office.organize(f"{only_moved.path}/slot", skip="2030-03-18").status_code == 302
 
     assert only_moved.remove("Cleo").status_code == 400
+    office.browsers["Ben"].post(f"{only_moved.path}/absences", {"come": "2030-04-01", "person": "Ben"})
     assert [only_moved.agenda(name) for name in ("Ben", "Cleo")] == [[HELD[0], *REST], []]
 
 
