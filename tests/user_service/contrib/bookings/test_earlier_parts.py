@@ -234,6 +234,7 @@ def test_monthly_series_can_become_weekly_on_a_weekday_that_has_passed_in_this_m
     change(at("02-25"), repeat="monthly")
     travel("03-13T12:00")
 
+    assert_problem(change(at("02-26"), until="2030-03-18"), 400, "start: This would move the meeting on 2030-03-25")
     assert change(at("02-26"), until="2030-03-31").status_code == 200
     assert agenda() == ["02-25T10:30", "03-19T10:30", "03-26T10:30"]
 
