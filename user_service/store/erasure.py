@@ -57,7 +57,7 @@ return redis.call('EXISTS', KEYS[1])
 logger = logging.getLogger(__name__)
 
 
-def request_rewrite() -> None:
+def request_rewrite(**kwargs: object) -> None:
     """Note that the file has data to erase. This never fails, because the caller's change does not depend on it."""
     with suppress(ServiceUnavailable):
         run(script(_REQUEST_SCRIPT, _KEYS, int(time.time())))

@@ -22,6 +22,10 @@ class _RevocationError(Exception):
     """A token stays valid. The message is the reason."""
 
 
+def revoke_for_deleted_user(*, user: User, calendars: list[bytes], **kwargs: object) -> None:
+    revoke_access(user, map(Calendar.decode, calendars))
+
+
 def revoke_access(user: User, calendars: Iterable[Calendar]) -> None:
     """Revoke the tokens of deleted calendars. Log a warning for each one that stays valid, instead of raising."""
     network_error = ""

@@ -65,9 +65,9 @@ def sync_calendar(claim: store.Claim) -> None:
             logger.warning(message, calendar.kind, identify_user(user.id), synced.sync_error)
 
 
-def refresh_outdated_uploads(users: Sequence[User]) -> None:
+def refresh_outdated_uploads(page: Sequence[User], **kwargs: object) -> None:
     """Queue the uploads that were parsed with other time zone rules. Their next sync could be a day away."""
-    emails = [user.email for user in users if user.sync_status.get("until")]  # the others have no synced calendar
+    emails = [user.email for user in page if user.sync_status.get("until")]  # the others have no synced calendar
     for _, user, calendars in store.iter_user_calendars(emails):
         for name, calendar in calendars.items():
             if calendar.kind == CalendarKind.UPLOAD and calendar.as_of and calendar.digest != RULES_VERSION:

@@ -32,12 +32,12 @@ from user_service.store import keys
 from user_service.store.connection import command, compare_and_set, write_all
 
 
-def repair_users(users: Sequence[User]) -> None:
+def repair_users(page: Sequence[User], **kwargs: object) -> None:
     """Run the steps that start from a user."""
-    _resume_abandoned_calendars(users)
-    _repair_sync_statuses(users)
-    _index_failing_calendars(users)
-    _add_coverage(users)
+    _resume_abandoned_calendars(page)
+    _repair_sync_statuses(page)
+    _index_failing_calendars(page)
+    _add_coverage(page)
 
 
 def _resume_abandoned_calendars(users: Iterable[User]) -> None:
