@@ -119,7 +119,14 @@ def test_later_end_resumes_a_series_without_meetings_in_the_break(change, book, 
     assert agenda() == [*regular(), "04-22T10:00", "05-06T10:00"]
 
 
-@pytest.mark.parametrize("fields", [{"skipped": ["2030-04-08"]}, {"until": "2030-04-01"}])
+@pytest.mark.usefixtures("seminar")
+def test_later_end_without_a_break_makes_no_part(change, travel):
+    travel("04-16T12:00")
+
+    assert change(until="2030-04-22").json().keys() & {"start", "earlier_parts"} == {"start"}
+
+
+@pytest.mark.parametrize("fields", [{"skipped": ["2030-03-11", "2030-04-08"]}, {"until": "2030-04-01"}])
 def test_past_date_is_not_added_over_another_meeting(change, book, travel, agenda, fields):
     change(**fields)
     book("other", at("04-08"), BEN)
@@ -330,6 +337,13 @@ def test_booking_the_id_again_weeks_later_adds_no_past_meetings(api_request, cha
     for _ in range(2):
         change()
         assert agenda() == HELD + REST[2:]
+
+
+@pytest.mark.usefixtures("begun")
+def test_booking_the_id_again_with_an_old_start_adds_no_second_meeting_in_a_week(api_request, change, agenda):
+    api_request("DELETE", "/bookings/seminar")
+
+    assert (change(at("03-07")).status_code, agenda()[2:4]) == (201, ["03-18T10:00", "03-28T10:30"])
 
 
 def test_id_whose_past_was_erased_starts_afresh(part_id, api_request, change, agenda):

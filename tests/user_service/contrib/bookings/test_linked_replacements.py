@@ -143,6 +143,14 @@ def test_earlier_end_keeps_the_replacement_of_the_new_last_date(move, change, ag
     assert agenda()[-1] == "03-19T10:30"
 
 
+def test_replacement_after_the_end_does_not_let_a_series_skip_all_dates(move, change):
+    move("03-25", at("03-26"))
+
+    response = change(until="2030-03-11", skipped=["2030-03-04", "2030-03-11"])
+
+    assert_problem(response, 400, "skipped: This skips all dates")
+
+
 def test_replacement_that_later_moves_beyond_the_end_stays(move, change, book, agenda):
     move("04-01", at("03-12"))
     change(until="2030-03-18")

@@ -185,6 +185,18 @@ def test_date_that_was_moved_earlier_and_held_is_not_canceled(page, office, week
     assert page.agenda("Ben") == [HELD[0], "03-13T09:00", f"03-{17 + weekday}T11:00", f"04-0{weekday}T11:00"]
 
 
+@pytest.mark.quick
+def test_second_split_remembers_a_date_that_was_brought_forward(page):
+    page.move("03-25", "03-13T09:00")
+    page.travel("03-14T12:00")
+    page.invite("Cleo")
+    page.travel("03-19T12:00")
+
+    page.remove("Cleo")
+
+    assert (page.canceled_dates(), page.agenda("Ben")) == ([], [HELD[0], "03-13T09:00", HELD[1], REST[1]])
+
+
 def test_held_moved_date_is_listed_once_after_a_new_weekday(page):
     page.move("03-18", "03-19T09:00")
     page.travel("03-20T12:00")
@@ -203,6 +215,7 @@ def test_earlier_end_keeps_a_later_date_that_was_brought_forward(page):
     assert page.agenda("Ben") == [HELD[0], "03-13T09:00", HELD[1], REST[0]]
 
 
+@pytest.mark.quick
 def test_moved_date_counts_as_a_date_ahead(page):
     page.move("03-18", "04-10T09:00")
     page.travel("04-03T12:00")
