@@ -26,6 +26,12 @@ CORRECTED = {
     "ann@\uff46\uff55\uff4c\uff4c.example": "ann@full.example",
     "Factory": "UTC",
 }
+# Also intended: these series begin with their replaced first date, while 2.3 showed the date after it.
+FIRST_DATES = {
+    "/bookings/latin": "2030-03-04",
+    "/bookings/polish": "2030-03-04",
+    "/bookings/piano-until-2027-01-04-29": "2026-11-09",
+}
 # This address now belongs to the user both@bücher.example, so only the list shows both users.
 AMBIGUOUS = "both@xn--bcher-kva.example"
 # The calendars of these users were recorded with keys that nobody has kept.
@@ -74,6 +80,8 @@ def test_responses_about_stored_data_match_those_of_the_release(name: str, tmp_p
     with Redis(tmp_path) as redis:
         with redis.client() as client:
             responses = correct(stores.load(name, client))
+        for path in FIRST_DATES.keys() & responses:
+            responses[path] |= {field: FIRST_DATES[path] + responses[path][field][10:] for field in ("start", "end")}
         with Service("user-service", REDIS_URL=redis.url) as service:
             assert find_differences(responses, service.url) == {}
             migrated = run("user_service", "migrate_store", REDIS_URL=redis.url)
