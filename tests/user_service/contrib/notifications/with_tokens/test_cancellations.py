@@ -49,7 +49,7 @@ def test_each_cancellation_of_a_series_has_the_time_of_its_own_calendar_entry(of
     cancel_series(office, running)
 
     series, moved = receive(office)
-    assert series.subject == moved.subject == "Series canceled: Planning"
+    assert (series.subject, moved.subject) == ("Series ended: Planning", "Series canceled: Planning")
     assert series.text.startswith(f"Ann canceled this series.\n\n{REMAINING}\n\n")
     assert moved.text.startswith(f"Ann canceled this series.\nThat includes this moved date.\n\n{day}, 10:00 to 11:00")
 
