@@ -6,6 +6,7 @@ import shutil
 import signal
 import subprocess
 from contextlib import contextmanager
+from datetime import UTC, datetime, timedelta
 
 import pytest
 import redis
@@ -105,6 +106,19 @@ def test_bookings_without_notifications(serve, tmp_path):
         rejected = send("PUT", f"{url}/bookings/2", BOOKING | {"invite": ["guest@example.org"]}, status=400)
         assert [error["code"] for error in rejected.json()["errors"]] == ["no_mail"]
         assert "recipients" not in json.loads(run_command(tmp_path, "show_event", "1", "--json"))
+
+
+def test_delete_event_without_bookings_does_not_erase_the_past_of_a_series(serve):
+    yesterday = datetime.now(UTC).date() - timedelta(days=1)
+    first = {"start": f"{yesterday}T10:00:00Z", "end": f"{yesterday}T11:00:00Z", "timezone": "UTC"}
+    series = BOOKING | first | {"repeat": "weekly", "until": str(yesterday + timedelta(weeks=3))}
+    with serve("calendars,events,bookings") as url:
+        etag = send("PUT", f"{url}/bookings/1", series, status=201).headers["ETag"]
+
+        result = run("user_service", "delete_event", "1", "--yes", ADDITIONS="calendars,events")
+
+        assert (result.code, send("GET", f"{url}/bookings/1").headers["ETag"]) == (1, etag)
+        assert "Cancel it with DELETE /bookings/{id}." in result.err
 
 
 def test_notifications_without_bookings(serve):
