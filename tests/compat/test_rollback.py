@@ -15,6 +15,8 @@ from compose.launcher.data_dir import REDIS_PASSWORD_FILE
 from tests.support.access.tokens import auth_headers
 from tests.support.calendars.calendar_api import interval
 from tests.support.mail.mail_server import MailServer
+from tests.support.meetings.events import ALWAYS
+from tests.support.meetings.series import build_begun_series
 from tests.support.pages.page_polls import SLOT, read_text
 from tests.support.pages.parsing import read_form
 from tests.support.system.commands import run
@@ -88,11 +90,15 @@ def create_user(client, name):
     return email
 
 
-def send_emails(folder, env, mail):
-    """Let the worker of a release empty the outbox. Return the recipient and the subject of each email."""
+def empty_outbox(folder, env):
     with redis.Redis.from_url(env["REDIS_URL"]) as connection, Worker(env["REDIS_URL"], folder, **env) as worker:
         eventually(lambda: not connection.exists(*map(keys.outbox, keys.TAGS)), "an empty outbox", pause_seconds=0.2)
         assert "Traceback" not in worker.log
+
+
+def send_emails(folder, env, mail):
+    """Let the worker of a release empty the outbox. Return the recipient and the subject of each email."""
+    empty_outbox(folder, env)
     return [(email["To"], email["Subject"].partition(",")[0]) for email in mail.take()]
 
 
@@ -331,6 +337,33 @@ def test_previous_release_sends_an_email_whose_debounce_this_one_has_started(cli
         connection.hset(keys.delivery_log(derive_booking_event_id("talk")), "@", encode_debounce(0))
 
     assert send_emails(release, env, mail) == [(ivy, "Talk")]
+
+
+@pytest.mark.parametrize(("sender", "method"), [("new", "REQUEST"), ("old", "CANCEL")])
+def test_begun_series_from_the_pages_is_canceled_once_by_either_worker(clients, release, env, mail, *, sender, method):
+    new, old = clients
+    jon, kim = (factories.email(f"{name}-{sender}") for name in ("jon", "kim"))
+    for email in (jon, kim):
+        new("POST", "/users", email=email, name=email[:3].title(), availability=ALWAYS)
+    token = run("user_service", "create_token", kim, "--scope=self", "--scope=freebusy:read", **env).out.strip()
+    with requests.Session() as browser:
+        browser.headers.update(auth_headers(token))
+        form = browser.get(f"{new.url}/event/book", params=build_begun_series()[0] | {"attendees": jon})
+        event_id = browser.post(form.url, read_form(form)).url.rpartition("/")[2]
+    send_emails(ROOT, env, mail)
+    new("DELETE", f"/events/{event_id}", token)
+    first, second = (ROOT, release) if sender == "new" else (release, ROOT)
+
+    empty_outbox(first, env)
+
+    [email] = [email for email in mail.take() if email["To"] == jon]
+    assert email.get_body(["calendar"]).get_param("method") == method
+    with redis.Redis.from_url(env["REDIS_URL"]) as connection:
+        connection.zadd(keys.outbox(keys.bucket_tag(event_id)), {event_id: 0})
+    assert send_emails(second, env, mail) == []
+    assert "canceled" in read_text(requests.get(f"{old.url}/event/{event_id}", headers=auth_headers(token), timeout=30))
+    [part] = old("GET", f"/users/{jon}/meetings?start=2020-01-01")["results"]
+    assert len(part["meetings"]) == 2
 
 
 def test_data_folder_keeps_its_users_and_stays_protected(release, tmp_path):

@@ -9,7 +9,7 @@ import redis
 import requests
 
 from tests.support.meetings.events import ALWAYS, ANN, BEN, FIRST, SEMINAR
-from tests.support.meetings.series import at
+from tests.support.meetings.series import at, build_begun_series
 from tests.support.pages.parsing import BROWSER, read_form
 from tests.support.system import commands
 from tests.support.system.releases import PREVIOUS_RELEASE, OldService, unpack_release
@@ -105,14 +105,6 @@ def test_previous_release_keeps_the_check_of_an_unfinished_replacement(system):
         book(old, "moved", at("03-12"), place="Hall")
 
         assert json.loads(store.hget(key, "event")).items() >= {"place": "Hall", "checked_date": "digest"}.items()
-
-
-def build_begun_series():
-    """Return a weekly series whose first two meetings are over, and its dates."""
-    start = datetime.now(UTC).replace(second=0, microsecond=0) - timedelta(days=10)
-    days = [str(start.date() + timedelta(weeks=week)) for week in range(6)]
-    slot = {"start": start.isoformat(), "end": (start + timedelta(hours=1)).isoformat(), "timezone": "UTC"}
-    return slot | {"repeat": "weekly", "until": days[-1]}, days
 
 
 def test_sending_the_series_of_the_previous_release_again_changes_no_etag(system):

@@ -1,6 +1,6 @@
 """A weekly API series on Mondays from 4 March to 15 April 2030, and a clock to move through it."""
 
-from datetime import datetime, timedelta
+from datetime import UTC, datetime, timedelta
 from zoneinfo import ZoneInfo
 
 import pytest
@@ -17,6 +17,14 @@ def at(day, time="10:30"):
 
 def regular(*, without=()):
     return [f"{day}T10:00" for day in DATES if day not in without]
+
+
+def build_begun_series():
+    """Return a weekly series whose first two meetings are over in real time, and its dates."""
+    start = datetime.now(UTC).replace(second=0, microsecond=0) - timedelta(days=10)
+    days = [str(start.date() + timedelta(weeks=week)) for week in range(6)]
+    slot = {"start": start.isoformat(), "end": (start + timedelta(hours=1)).isoformat(), "timezone": "UTC"}
+    return slot | {"repeat": "weekly", "until": days[-1]}, days
 
 
 @pytest.fixture

@@ -1,5 +1,7 @@
 """A change of a series leaves the meetings that have begun alone: they become an earlier part."""
 
+import os
+from datetime import UTC, datetime, timedelta
 from functools import partial
 from itertools import count
 
@@ -9,9 +11,10 @@ import pytest
 from common.clock import current_minute
 from tests.support.api.problems import assert_problem
 from tests.support.meetings.events import ANN, BEN, FIRST, RED, SEMINAR
-from tests.support.meetings.series import DATES, at, regular
+from tests.support.meetings.series import DATES, at, build_begun_series, regular
 from tests.support.store.crashes import Primaries, run_until_write
 from tests.support.system.commands import call, call_json
+from tests.support.system.releases import PREVIOUS_RELEASE, run_command, unpack_release
 from user_service.contrib.bookings.services.lookups import booking_event_id
 from user_service.contrib.meetings import store
 from user_service.contrib.meetings.services.reserved_time import get_reserved_starts, sync_reservations
@@ -198,6 +201,26 @@ def test_running_meeting_stays_reserved_while_its_series_is_split(api_request, c
         sync_reservations(booking_event_id("seminar"))  # the worker or a repeat may take the series first
         assert is_reserved()
     assert number > 2
+
+
+@pytest.mark.long
+def test_worker_of_the_previous_release_completes_a_split_that_has_died(book, time_machine, tmp_path):
+    connection, event_id = django_redis.get_redis_connection(), booking_event_id("seminar")
+    time_machine.move_to(datetime.now(UTC) - timedelta(minutes=1))  # to that worker, the lease has expired
+    series, _ = build_begun_series()
+    book("seminar", series)
+    restore = Primaries([connection]).snapshot()
+    for number in count(1):
+        restore()
+        assert run_until_write(partial(book, "seminar", series, ANN, RED), number)
+        if any(name.startswith(b"part:") for name in connection.hkeys(keys.pending_reservations(event_id))):
+            break
+
+    run_command(unpack_release(PREVIOUS_RELEASE, tmp_path), "run_worker", "--once", REDIS_URL=os.environ["REDIS_URL"])
+
+    reserved = [get_reserved_starts([email], 0, 2 * current_minute()) for email in (ANN, BEN, RED)]
+    assert [sorted(map(len, each.values())) for each in reserved] == [[2, 4], [2], [4]]
+    assert not connection.exists(keys.pending_reservations(event_id))
 
 
 @pytest.mark.usefixtures("seminar")
