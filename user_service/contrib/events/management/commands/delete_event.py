@@ -36,7 +36,7 @@ class Command(ServiceCommand):
         "stay, with their title, in an earlier part, whose id is printed. Delete that to erase them.\n\n"
         "With the id or the link that list_meetings shows for a moved date, cancel only that date of its series.\n\n"
         "For a meeting that its organizer has canceled, delete the title and the time that its link still shows.\n\n"
-        "Exit codes: 0 if it is deleted, 1 if it does not exist or if you do not confirm,\n"
+        "Exit codes: 0 if it is deleted, 1 if it does not exist, cannot be deleted, or you do not confirm,\n"
         "2 if there is no terminal and --yes is missing."
     )
 
@@ -77,7 +77,8 @@ class Command(ServiceCommand):
         event = aggregate.event
         can_use_bookings = bool(event.booking_id) and cancellation_requested.has_listeners()
         if event.api_booking and not can_use_bookings and get_begun_meetings(aggregate, timezone.now()):
-            raise CommandError("This would erase the past of the series. Cancel it with DELETE /bookings/{id}.")
+            remedy = "Cancel it with DELETE /bookings/{id}, which needs bookings in ADDITIONS."
+            raise CommandError(f"This would erase the past of the series. {remedy}")
         if not options["yes"]:
             self.confirm(f'Delete "{event.title}" (participants: {len(aggregate.participants)})?')
         if event.booking_id and can_use_bookings:
