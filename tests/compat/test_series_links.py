@@ -158,6 +158,8 @@ def test_previous_release_keeps_a_skipped_start_and_what_a_replacement_has_inher
 
     assert send(new, "GET", "/bookings/seminar")["start"] == series["start"]
     assert book(new, "moved", at("03-19"), **link)["place"] == "Hall"
+    book(old, "moved", at("03-19"), **link)
+    assert book(new, "moved", at("03-19"), **link)["place"] is None
 
 
 def test_previous_release_keeps_the_earlier_part_of_a_series_from_the_pages(system):
