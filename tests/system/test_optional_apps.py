@@ -118,7 +118,7 @@ def test_delete_event_without_bookings_does_not_erase_the_past_of_a_series(serve
         result = run("user_service", "delete_event", "1", "--yes", ADDITIONS="calendars,events")
 
         assert (result.code, send("GET", f"{url}/bookings/1").headers["ETag"]) == (1, etag)
-        assert "Cancel it with DELETE /bookings/{id}, which needs bookings in ADDITIONS." in result.err
+        assert "Add bookings to ADDITIONS for this command." in result.err
 
 
 def test_notifications_without_bookings(serve):

@@ -33,7 +33,8 @@ class Command(ServiceCommand):
         "Delete a poll or a booking with all answers. Its time becomes free, and everyone who was invited by email\n"
         "gets a cancellation. On a terminal, it prompts for confirmation.\n\n"
         "Of a booked series, this cancels the upcoming dates and their replacements. The meetings that have begun\n"
-        "stay, with their title, in an earlier part, whose id is printed. Delete that to erase them.\n\n"
+        "stay, with their title, in an earlier part, whose id is printed. To erase the past, delete that too,\n"
+        "and any older part or past replacement.\n\n"
         "With the id or the link that list_meetings shows for a moved date, cancel only that date of its series.\n\n"
         "For a meeting that its organizer has canceled, delete the title and the time that its link still shows.\n\n"
         "Exit codes: 0 if it is deleted, 1 if it does not exist, cannot be deleted, or you do not confirm,\n"
@@ -71,13 +72,14 @@ class Command(ServiceCommand):
             return
         self.write(f"deleted {event.title}")
         if summary:
-            self.write(f"The begun meetings and the title stay in {summary['id']}. Delete that to erase them.")
+            self.write(f"The begun meetings and the title stay in {summary['id']}.")
+            self.write("To erase the past, delete that too, and any older part or past replacement.")
 
     def _delete(self, aggregate: EventAggregate, options: dict[str, Any]) -> Update:
         event = aggregate.event
         can_use_bookings = bool(event.booking_id) and cancellation_requested.has_listeners()
         if event.api_booking and not can_use_bookings and get_begun_meetings(aggregate, timezone.now()):
-            remedy = "Cancel it with DELETE /bookings/{id}, which needs bookings in ADDITIONS."
+            remedy = "Add bookings to ADDITIONS for this command." if event.booking_id else "Use DELETE /bookings/{id}."
             raise CommandError(f"This would erase the past of the series. {remedy}")
         if not options["yes"]:
             self.confirm(f'Delete "{event.title}" (participants: {len(aggregate.participants)})?')
