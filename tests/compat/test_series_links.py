@@ -158,8 +158,17 @@ def test_previous_release_keeps_a_skipped_start_and_what_a_replacement_has_inher
 
     assert send(new, "GET", "/bookings/seminar")["start"] == series["start"]
     assert book(new, "moved", at("03-19"), **link)["place"] == "Hall"
-    book(old, "moved", at("03-19"), **link)
-    assert book(new, "moved", at("03-19"), **link)["place"] is None
+
+
+def test_previous_release_erases_inherited_texts_that_a_request_omits(system):
+    old, new, _ = system
+    book(new, "seminar", FIRST, **SEMINAR, place="Hall", description="Bring a pen")
+    moved = at("03-19") | {"booking": "seminar", "replaces": "2030-03-18"}
+
+    responses = [book(service, "moved", moved) for service in (new, old, new)]
+
+    texts = [(each.get("place"), each.get("description")) for each in responses]
+    assert texts == [("Hall", "Bring a pen"), (None, None), (None, None)]
 
 
 def test_previous_release_keeps_the_earlier_part_of_a_series_from_the_pages(system):

@@ -216,7 +216,9 @@ def test_worker_of_the_previous_release_completes_a_split_that_has_died(book, ti
         if any(name.startswith(b"part:") for name in connection.hkeys(keys.pending_reservations(event_id))):
             break
 
-    run_command(unpack_release(PREVIOUS_RELEASE, tmp_path), "run_worker", "--once", REDIS_URL=os.environ["REDIS_URL"])
+    release = unpack_release(PREVIOUS_RELEASE, tmp_path)
+    for _ in range(2):  # a round takes one event of each bucket, and the part shares that of its series
+        run_command(release, "run_worker", "--once", REDIS_URL=os.environ["REDIS_URL"])
 
     reserved = [get_reserved_starts([email], 0, 2 * current_minute()) for email in (ANN, BEN, RED)]
     assert [sorted(map(len, each.values())) for each in reserved] == [[2, 4], [2], [4]]
